@@ -119,7 +119,8 @@ class ArchitectureTests {
 					membership    | concurrent node event quorum lock
 					inspection    | concurrent node options quorum
 					detach        | concurrent node options event quorum waiting lock
-					scope         | concurrent options event quorum lock detach
+					reservation   | concurrent options quorum lock
+					scope         | concurrent options event quorum lock detach reservation
 					recipe        | concurrent options lock scope
 					election      | concurrent options event quorum lock scope
 					fencing       | concurrent options event scope
@@ -130,11 +131,12 @@ class ArchitectureTests {
 					redis.replica | concurrent node redis.script redis.driver
 					redis         | concurrent node options redis.script redis.driver redis.replica
 					connection    | redis redis.driver
-					client        | concurrent node options event quorum waiting lock membership inspection detach scope recipe election transaction redis connection
+					client        | concurrent node options event quorum waiting lock membership inspection detach reservation scope recipe election transaction redis connection
 					memory        | concurrent node options lock client
 					metrics       | event lock client
 					aop.key       | options
-					aop           | concurrent event options scope transaction client aop.key
+					aop.cron      | concurrent reservation scope
+					aop           | concurrent event options reservation scope transaction client aop.key aop.cron
 					aop.validation| options scope fencing transaction client aop aop.key
 					""")
 	void internalPackageDependsOnlyOnLowerLayers(String name, String allowed) {
@@ -205,8 +207,8 @@ class ArchitectureTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "lock", "waiting", "detach", "recipe", "election", "client", "connection", "quorum",
-			"membership", "redis", "redis.driver", "redis.replica", "redis.script", "aop", "aop.key", "aop.validation",
-			"transaction", "fencing", "hibernate" })
+			"membership", "redis", "redis.driver", "redis.replica", "redis.script", "aop", "aop.key", "aop.cron",
+			"aop.validation", "transaction", "fencing", "hibernate" })
 	void typesWithinPackageAreFreeOfCycles(String name) {
 		slices().assignedFrom(new TypesOf(ROOT + ".internal." + name)).should().beFreeOfCycles().check(CLASSES);
 	}

@@ -17,9 +17,15 @@ import org.springframework.core.annotation.AliasFor;
  * Indicates that only one instance runs a scheduled task at each scheduled time. The
  * other instances skip that execution. <pre class="code">
  * &#64;Scheduled(cron = "0 0 3 * * *")
- * &#64;ScheduledLock(name = "nightly-report", holdAtLeast = "1m")
+ * &#64;ScheduledLock(name = "nightly-report")
  * public void report() { ... }
  * </pre>
+ * <p>
+ * Within the execution of a cron task, a call first reserves its resources for the latest
+ * scheduled time that is due, and then acquires the lock. The call is skipped if another
+ * instance, or another execution of the same task, has reserved that time. A call that
+ * does not obtain the lock gives its reservation back. A reservation expires one minute
+ * after the following time. Any other call only acquires the lock.
  * <p>
  * This annotation is a composed {@link DistributedLock} that skips the method without
  * waiting if another instance holds the lock. If too few Redis nodes are available, a
@@ -53,16 +59,15 @@ public @interface ScheduledLock {
 	String[] key() default {};
 
 	/**
-	 * The minimum time that the task stays locked, measured from its start. Choose a
-	 * value that is greater than the largest clock difference between instances plus any
-	 * delay of the start. Other tasks cause such a delay unless the scheduler has one
-	 * thread for each task ({@code spring.task.scheduling.pool.size}). The value must
-	 * also be shorter than the scheduling interval, and must not exceed
+	 * The minimum time that the task stays locked, measured from its start, such as
+	 * {@code 1m}. It is required unless the method has only cron schedules. Choose a
+	 * value that is greater than the difference between the instances' start times. The
+	 * value must be shorter than the scheduling interval, and must not exceed
 	 * {@link #maxHold()}.
-	 * @return the minimum hold time
+	 * @return the minimum hold time, none by default
 	 */
 	@AliasFor(annotation = DistributedLock.class)
-	String holdAtLeast();
+	String holdAtLeast() default "";
 
 	/**
 	 * The number of instances that run the task at each scheduled time.

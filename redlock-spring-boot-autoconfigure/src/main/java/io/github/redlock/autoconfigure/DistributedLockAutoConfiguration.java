@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockListener;
 import io.github.redlock.autoconfigure.RedlockProperties.Annotation;
+import io.github.redlock.internal.aop.CronExecutionPostProcessor;
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
 import io.github.redlock.internal.aop.validation.DistributedLockValidator;
 import io.github.redlock.internal.aop.validation.ProxyValidator;
@@ -80,6 +81,19 @@ public final class DistributedLockAutoConfiguration {
 			ProxyValidator proxyValidator, ConfigurableListableBeanFactory beanFactory) {
 		return new DistributedLockValidator(advisor, beanFactory, proxyValidator, RedlockBuilderCustomizer.class,
 				RedlockListener.class);
+	}
+
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	static CronExecutionPostProcessor scheduledLockPostProcessor() {
+		return new CronExecutionPostProcessor();
+	}
+
+	@Bean(defaultCandidate = false)
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	static ScheduledLockConfigurer scheduledLockConfigurer(DistributedLockValidator validator,
+			ConfigurableListableBeanFactory beanFactory) {
+		return new ScheduledLockConfigurer(validator, beanFactory);
 	}
 
 	@Bean

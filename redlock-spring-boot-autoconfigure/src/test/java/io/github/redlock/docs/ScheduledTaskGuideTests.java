@@ -21,6 +21,7 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.times;
 
 /** Runs the examples of the scheduled task guide. */
 @SpringJUnitConfig({ AopAutoConfiguration.class, ScheduledTaskGuideTests.Tasks.class })
@@ -34,10 +35,10 @@ class ScheduledTaskGuideTests {
 	private Work work;
 
 	@Test
-	void skipsSecondExecutionWithinMinimumHoldTime() {
+	void manualCallsRun() {
 		this.tasks.createReport();
 		this.tasks.createReport();
-		then(this.work).should().create();
+		then(this.work).should(times(2)).create();
 	}
 
 	@Test
@@ -74,7 +75,7 @@ class ScheduledTaskGuideTests {
 		}
 
 		@Scheduled(cron = "0 0 3 * * *", zone = "UTC")
-		@ScheduledLock(name = "nightly-report", holdAtLeast = "1m", maxHold = "2h")
+		@ScheduledLock(name = "nightly-report", maxHold = "2h")
 		public void createReport() {
 			this.reports.create();
 		}

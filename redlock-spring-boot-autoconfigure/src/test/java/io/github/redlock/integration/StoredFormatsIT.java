@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.github.redlock.DistributedSemaphore;
 import io.github.redlock.LeaderElection;
@@ -31,6 +32,7 @@ import io.github.redlock.internal.transaction.TransactionGuard;
 import io.github.redlock.internal.transaction.Warnings;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.DatabaseServer;
+import io.github.redlock.support.ManualScheduler;
 import io.github.redlock.support.RedisServer;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,9 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -93,6 +98,25 @@ class StoredFormatsIT {
 			assertThat(this.jedis.zscore(COUNTER, "t").longValue()).isEqualTo(lock.fencingToken());
 			assertThat(lock.fencingToken() / 1000).isCloseTo(System.currentTimeMillis(), within(60_000L));
 		});
+	}
+
+	@Test
+	void reservationIsStringThatExpiresAfterFollowingTime() {
+		AtomicReference<Instant> now = new AtomicReference<>(Instant.parse("2025-12-31T00:00:00Z"));
+		ManualScheduler scheduler = new ManualScheduler(now::get);
+		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class))
+			.withBean(Redlock.class, () -> this.redlock)
+			.withBean(TaskScheduler.class, () -> scheduler)
+			.withUserConfiguration(YearlyJob.class)
+			.run((context) -> {
+				now.set(Instant.parse("2026-01-01T00:00:00Z"));
+				scheduler.runDueTasks();
+				String key = "redlock:scheduled-time:{report}:2026-01-01T00:00:00Z";
+				assertThat(this.jedis.get(key)).matches("shop:[0-9a-f]{32}");
+				assertThat(Duration.ofSeconds(this.jedis.ttl(key)).minusDays(365).toSeconds()).isBetween(1L, 60L);
+				assertThat(this.jedis.keys("redlock:fence:{*}")).as("the counter of the lock").hasSize(1);
+				assertThat(this.redlock.findLocks("", 10)).isEmpty();
+			});
 	}
 
 	@Test
@@ -245,6 +269,16 @@ class StoredFormatsIT {
 
 		@DistributedLock(holdAtLeast = "1m")
 		public void unnamed() {
+		}
+
+	}
+
+	@EnableScheduling
+	static class YearlyJob {
+
+		@Scheduled(cron = "@yearly")
+		@ScheduledLock(name = "report")
+		public void run() {
 		}
 
 	}

@@ -9,6 +9,7 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -39,6 +40,7 @@ import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.util.function.SingletonSupplier;
@@ -137,9 +139,18 @@ record AnnotationReader(MergedAnnotation<DistributedLock> annotation, Method met
 		readDuration("ttl", UnitRule.TTL, options::ttl);
 		readDuration("waitTime", UnitRule.WAIT, options::waitTime);
 		readDurationWithUnit("holdAtLeast", options::holdAtLeast);
+		if (description().scheduled() && text("holdAtLeast").isEmpty() && !hasOnlyCronSchedules()) {
+			throw description().invalid("holdAtLeast", "", "is required unless the method has only cron schedules",
+					"Set it to more than the difference between the instances' start times, and less than the interval");
+		}
 		// Building the options compares the two hold times.
 		readDurationWithUnit("maxHold", (maxHold) -> options.maxHold(maxHold).build());
 		return options;
+	}
+
+	private boolean hasOnlyCronSchedules() {
+		Set<Scheduled> schedules = LockAnnotations.schedules(this.method);
+		return !schedules.isEmpty() && schedules.stream().noneMatch((each) -> resolve("cron", each.cron()).isBlank());
 	}
 
 	/**

@@ -112,7 +112,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 		if (call.kind() == ResultKind.FUTURE) {
 			return runAsync(call, registry);
 		}
-		CriticalSection section = call.newSection(registry, null);
+		CriticalSection section = call.newSection(registry, null, null);
 		return section.observation().<@Nullable Object, Throwable>observe(() -> run(call, section));
 	}
 
@@ -191,7 +191,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 
 	private CompletableFuture<@Nullable Object> runAsync(LockedCall call, ObservationRegistry registry) {
 		TaskDecorators.Call context = this.decorators.capture();
-		CriticalSection section = call.newSection(registry, null);
+		CriticalSection section = call.newSection(registry, null, null);
 		FutureSection<@Nullable Object> futures = new FutureSection<>(section);
 		Work<CompletionStage<@Nullable Object>, Throwable> work = () -> toStage(call, section, futures,
 				call.proceed(section));

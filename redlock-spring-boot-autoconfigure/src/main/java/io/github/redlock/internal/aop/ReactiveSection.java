@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.internal.aop.cron.CronExecution;
 import io.github.redlock.internal.event.LockObservation;
 import io.github.redlock.internal.event.LockObservation.Work;
 import io.github.redlock.internal.scope.CriticalSection;
@@ -76,7 +77,8 @@ final class ReactiveSection {
 		this.failurePolicy = failurePolicy;
 		this.call = call;
 		this.adapter = adapter;
-		this.section = call.newSection(registry, context.getOrDefault(LockObservation.REACTOR_KEY, null));
+		this.section = call.newSection(registry, context.getOrDefault(LockObservation.REACTOR_KEY, null),
+				context.getOrDefault(CronExecution.class, CronExecution.current()));
 		this.outer = context.<ScopeStack>getOrEmpty(ScopeStack.class).orElse(ScopeStack.EMPTY);
 		this.transaction = GuardedReactiveTransaction.current(context);
 		this.kept = KeptLocks.find(context);
@@ -91,6 +93,14 @@ final class ReactiveSection {
 		Flux<Object> locked = Flux.deferContextual(
 				(context) -> new ReactiveSection(call, adapter, registry, failurePolicy, context).publisher());
 		return adapter.fromPublisher(adapter.isMultiValue() ? locked : locked.singleOrEmpty());
+	}
+
+	/** Store the current {@link CronExecution} of each subscriber in its context. */
+	static Object attachCronExecution(Method method, Object result) {
+		ReactiveAdapter adapter = adapter(method);
+		Flux<Object> attached = Flux.from(adapter.<Object>toPublisher(result))
+			.contextWrite((context) -> context.putNonNull(CronExecution.class, CronExecution.current()));
+		return adapter.fromPublisher(adapter.isMultiValue() ? attached : attached.singleOrEmpty());
 	}
 
 	static Object failed(Method method, RuntimeException error) {

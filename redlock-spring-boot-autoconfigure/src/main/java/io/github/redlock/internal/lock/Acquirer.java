@@ -131,7 +131,38 @@ public final class Acquirer {
 				future.completeExceptionally(ex);
 			}
 		});
+		start(acquisition);
+		CompletionStage<T> completion = future;
+		completion.whenComplete((value, error) -> acquisition.abort(Reason.INTERRUPTED, abandoned));
+		return future;
+	}
 
+	/**
+	 * Start to reserve a resource. The call waits and fails as one for its lock would.
+	 * @param name the name under which the nodes store the reservation
+	 * @param options the options of the lock
+	 * @return a future that completes on a thread that must not be blocked
+	 */
+	public CompletableFuture<Reservation> reserve(String resource, String name, LockOptions options,
+			Duration lifetime) {
+		StackReserve.check();
+		checkOpen(List.of(resource));
+		LockSettings settings = settings(options).expiringAfter(lifetime);
+		Reservation reservation = new Reservation(this.context, resource, settings.label());
+		CompletableFuture<AcquisitionResult> ended = new CompletableFuture<>();
+		start(new Acquisition(this.context, List.of(name), settings, reservation, ended::complete));
+		return ended.thenRun(reservation::throwIfFailed).thenApply((granted) -> reservation);
+	}
+
+	/** Fail and report a call as if another caller held its resource. */
+	public void skip(String resource, LockOptions options, String reason) {
+		AcquisitionResult result = new AcquisitionResult(this.context, List.of(resource), options.label().orElse(""));
+		result.fail(new AcquisitionFailure(Reason.HELD, reason));
+		result.report();
+		result.throwIfFailed();
+	}
+
+	private void start(Acquisition acquisition) {
 		try {
 			register(acquisition);
 			acquisition.advance();
@@ -140,9 +171,6 @@ public final class Acquirer {
 			cancel(acquisition, "an error occurred while waiting: " + ex);
 			throw ex;
 		}
-		CompletionStage<T> completion = future;
-		completion.whenComplete((value, error) -> acquisition.abort(Reason.INTERRUPTED, abandoned));
-		return future;
 	}
 
 	private Acquisition prepare(Collection<String> resources, LockOptions options,
@@ -155,7 +183,8 @@ public final class Acquirer {
 					+ " were requested; acquire them separately or use an exclusive lock");
 		}
 		checkOpen(distinct);
-		return new Acquisition(this.context, distinct, settings, callback);
+		return new Acquisition(this.context, distinct, settings,
+				new AcquisitionResult(this.context, distinct, settings.label()), callback);
 	}
 
 	private void register(Acquisition acquisition) {

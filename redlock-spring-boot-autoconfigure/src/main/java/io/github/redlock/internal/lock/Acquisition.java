@@ -101,10 +101,11 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	/**
 	 * Create an acquisition for the current thread. Its wait time starts now.
-	 * @param callback receives the result on a callback thread, or {@code null} for a
-	 * blocking call
+	 * @param resources the names under which the nodes store the keys
+	 * @param result receives the outcome
+	 * @param callback receives the result, or {@code null} for a blocking call
 	 */
-	Acquisition(LockContext context, List<String> resources, LockSettings settings,
+	Acquisition(LockContext context, List<String> resources, LockSettings settings, AcquisitionResult result,
 			@Nullable Consumer<AcquisitionResult> callback) {
 		this.context = context;
 		this.nodes = context.nodes();
@@ -112,7 +113,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		this.settings = settings;
 		this.caller = new CallerContext(context.callbacks());
 		this.callback = callback;
-		this.result = new AcquisitionResult(context, resources, settings.label());
+		this.result = result;
 		this.backoff = new Backoff(this.settings, this.result.startedAt);
 		this.splitVote = new SplitVote(this.backoff, this.nodes.quorum.size, this.nodes.commandTimeout.expected());
 		this.position = new QueuePosition(context.queues(), this, this.resources, this.settings);
@@ -295,8 +296,8 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 				LockRequest.NO_TOKEN, 1, this.settings.permits(), index, this.position.registerTicket(this.backoff));
 
 		boolean expectHandoffs = this.result.isContended() && this.settings.autoExtend();
-		return request.isExclusive() ? this.context.tokens().propose(request, expectHandoffs ? Handoff.TOKENS : 1)
-				: request;
+		return (request.isExclusive() && this.result.needsToken())
+				? this.context.tokens().propose(request, expectHandoffs ? Handoff.TOKENS : 1) : request;
 	}
 
 	private int nextPermitIndex(@Nullable Attempt last) {
@@ -452,13 +453,17 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		this.position.leaveAsHolder(votes.lease, this.result.isContended());
 		Optional.ofNullable(this.attempt).ifPresent(Attempt::ignoreVotes);
 		this.result.addRound(votes);
+		this.result.succeed(votes.lease, () -> startLock(votes, heldSince, shared));
+		end();
+	}
+
+	private LockState startLock(VotingRound votes, long heldSince, @Nullable SharedLease shared) {
 		LockState lock = new LockState(this.context, votes, this.resources, heldSince, this.settings,
 				this.result.rounds(), this.caller, shared);
 		lock.renewal.undelivered = this.callback != null;
 		lock.lengthenMinimumHold(this.splitVote.nanosUntilLosersGiveUp(heldSince));
 		lock.start();
-		this.result.succeed(lock);
-		end();
+		return lock;
 	}
 
 	private void fail(AcquisitionFailure failure) {
@@ -480,16 +485,9 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		Optional.ofNullable(this.limit).ifPresent(CallLimit::cancel);
 		this.context.active().ended(this);
 		this.state = State.ENDED;
-		Optional.ofNullable(this.callback).ifPresent(this::deliver);
+		Optional.ofNullable(this.callback).ifPresent((callback) -> this.result.deliver(this.caller, callback));
 		wake();
 		this.result.report();
-	}
-
-	private void deliver(Consumer<AcquisitionResult> callback) {
-		this.caller.execute(this.context.deliveries(), () -> {
-			this.result.discardIfExpired();
-			callback.accept(this.result);
-		});
 	}
 
 	@Override
@@ -536,7 +534,8 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	@Override
 	public WaiterStatus status() {
-		return new WaiterStatus(this.resources, this.settings.label(), this.result.elapsed(), this.caller.threadName);
+		return new WaiterStatus(this.result.resources, this.settings.label(), this.result.elapsed(),
+				this.caller.threadName);
 	}
 
 	private long now() {

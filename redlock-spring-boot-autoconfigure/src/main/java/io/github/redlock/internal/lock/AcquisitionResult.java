@@ -9,12 +9,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.event.LockNotAcquiredEvent;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.event.EventDispatcher;
+import io.github.redlock.internal.quorum.Lease;
 import io.github.redlock.internal.quorum.VotingRound;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,8 +27,10 @@ import org.slf4j.Logger;
  * Records the course and the outcome of one {@code Acquisition}, and reports the outcome
  * to the listeners and the metrics. The acquisition writes to this object under its
  * monitor, and the caller reads it after the acquisition has ended.
+ * <p>
+ * The outcome is a lock, unless this object is a {@code Reservation}.
  */
-public final class AcquisitionResult {
+public class AcquisitionResult {
 
 	/**
 	 * The maximum number of voting rounds that are kept: the first one and the last five.
@@ -34,13 +40,13 @@ public final class AcquisitionResult {
 
 	private static final Logger logger = BackgroundLogger.of(AcquisitionResult.class);
 
-	private final List<String> resources;
+	final List<String> resources;
 
 	private final String name;
 
 	final long startedAt;
 
-	private final LockContext context;
+	final LockContext context;
 
 	private List<VotingRound> rounds = List.of();
 
@@ -93,8 +99,17 @@ public final class AcquisitionResult {
 		return this.rounds;
 	}
 
-	void succeed(LockState lock) {
-		this.lock = lock;
+	/** Return whether an exclusive request needs a fencing token. */
+	boolean needsToken() {
+		return true;
+	}
+
+	/**
+	 * Accept the keys that a quorum has granted.
+	 * @param lock starts to hold and renew these keys
+	 */
+	void succeed(Lease lease, Supplier<LockState> lock) {
+		this.lock = lock.get();
 	}
 
 	void fail(AcquisitionFailure failure) {
@@ -110,11 +125,15 @@ public final class AcquisitionResult {
 		}
 	}
 
-	/** Fail if the acquired lock has expired while it waited for a callback thread. */
-	void discardIfExpired() {
-		if (this.failure == null && !Objects.requireNonNull(this.lock).isValid()) {
-			discard(AcquisitionFailure.DELIVERED_TOO_LATE);
-		}
+	/** Run the callback of an asynchronous acquisition on a delivery thread. */
+	void deliver(CallerContext caller, Consumer<AcquisitionResult> callback) {
+		caller.execute(this.context.deliveries(), () -> {
+			// The lock can expire while it waits for that thread.
+			if (this.failure == null && !Objects.requireNonNull(this.lock).isValid()) {
+				discard(AcquisitionFailure.DELIVERED_TOO_LATE);
+			}
+			callback.accept(this);
+		});
 	}
 
 	/** Publish the event of a failure, and record the metrics. */
@@ -147,11 +166,15 @@ public final class AcquisitionResult {
 	 * @throws LockNotAcquiredException if the acquisition has failed
 	 */
 	public LockState lockOrThrow() {
+		throwIfFailed();
+		return Objects.requireNonNull(this.lock);
+	}
 
+	/** Throw the exception of a failed acquisition. */
+	public void throwIfFailed() {
 		if (this.failure != null) {
 			throw exception(this.failure);
 		}
-		return Objects.requireNonNull(this.lock);
 	}
 
 	private LockNotAcquiredException exception(AcquisitionFailure failure) {

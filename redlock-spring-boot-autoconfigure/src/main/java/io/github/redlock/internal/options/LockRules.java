@@ -57,6 +57,9 @@ public final class LockRules {
 	 */
 	private static final String QUEUE = "lock-queue:{";
 
+	/** The start of the name under which the nodes store the reservation of a time. */
+	public static final String RESERVATION = "scheduled-time:{";
+
 	private LockRules() {
 	}
 
@@ -160,9 +163,9 @@ public final class LockRules {
 		if (resource == null || resource.isBlank()) {
 			return violation("is null or blank", "Specify the resource to lock");
 		}
-		if (resource.startsWith(FENCE) || resource.startsWith(QUEUE)) {
-			return violation("begins with '" + FENCE + "' or '" + QUEUE + "', which are reserved for internal keys",
-					"Use another name");
+		if (resource.startsWith(FENCE) || resource.startsWith(QUEUE) || resource.startsWith(RESERVATION)) {
+			return violation("begins with '" + FENCE + "', '" + QUEUE + "' or '" + RESERVATION
+					+ "', which are reserved for internal keys", "Use another name");
 		}
 		return isText(resource) ? Optional.empty()
 				: violation("contains an unpaired surrogate and cannot be encoded in UTF-8",

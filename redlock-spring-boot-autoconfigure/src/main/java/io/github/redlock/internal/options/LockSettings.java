@@ -97,6 +97,13 @@ public record LockSettings(String label, Duration ttl, @Nullable Duration waitTi
 		}
 	}
 
+	/** Return these settings for keys that simply expire after the given time. */
+	public LockSettings expiringAfter(Duration lifetime) {
+		return new LockSettings(this.label, lifetime, this.waitTime, this.retryCount, this.retryDelay, this.retryJitter,
+				this.failFastAfter, this.interruptible, this.driftFactor, false, Duration.ZERO, null, this.permits,
+				null);
+	}
+
 	public boolean isRead() {
 		return this.permits == LockRequest.SHARED;
 	}

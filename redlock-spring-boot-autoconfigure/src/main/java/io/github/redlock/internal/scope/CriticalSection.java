@@ -12,10 +12,12 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.LockHandle;
@@ -27,6 +29,7 @@ import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.event.LockObservation;
 import io.github.redlock.internal.event.LockObservation.Work;
 import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.reservation.Reservations;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,9 @@ public final class CriticalSection {
 
 	/** The claims in declaration order. The first claim provides the current lock. */
 	private final List<LockClaim> claims;
+
+	/** The scheduled times to reserve before any lock, by the claim that needs them. */
+	private final Map<LockClaim, Reservations.Request> reservations;
 
 	private final LockObservation observation;
 
@@ -60,8 +66,10 @@ public final class CriticalSection {
 
 	private volatile @Nullable LockClaim unacquired;
 
-	public CriticalSection(List<LockClaim> claims, LockObservation observation) {
+	public CriticalSection(List<LockClaim> claims, Map<LockClaim, Reservations.Request> reservations,
+			LockObservation observation) {
 		this.claims = claims;
+		this.reservations = reservations;
 		this.observation = observation;
 	}
 
@@ -109,14 +117,9 @@ public final class CriticalSection {
 	public <T extends @Nullable Object, X extends Throwable> T run(Work<T, X> work) throws X {
 		ThreadScopes thread = ThreadScopes.get();
 		try {
+			this.reservations.forEach((claim, request) -> obtain(claim, request::make));
 			for (LockClaim claim : LockClaim.inAcquisitionOrder(this.claims)) {
-				try {
-					add(Objects.requireNonNull(thread.enter(claim, claim::acquire)));
-				}
-				catch (LockNotAcquiredException ex) {
-					notAcquired(claim, ex);
-					throw ex;
-				}
+				obtain(claim, () -> add(Objects.requireNonNull(thread.enter(claim, claim::acquire))));
 			}
 			T result;
 			try {
@@ -135,6 +138,16 @@ public final class CriticalSection {
 		}
 		finally {
 			close();
+		}
+	}
+
+	private void obtain(LockClaim claim, Runnable step) {
+		try {
+			step.run();
+		}
+		catch (LockNotAcquiredException ex) {
+			notAcquired(claim, ex);
+			throw ex;
 		}
 	}
 
@@ -158,10 +171,13 @@ public final class CriticalSection {
 	 * the callback executor
 	 */
 	public CompletableFuture<?> enterAsync(Function<LockClaim, CompletableFuture<LockScope>> entry) {
-		List<LockClaim> ordered = LockClaim.inAcquisitionOrder(this.claims);
-		CompletableFuture<?> entered = enterAsync(ordered.get(0), entry);
-		for (LockClaim claim : ordered.subList(1, ordered.size())) {
-			entered = entered.thenCompose((previous) -> enterAsync(claim, entry));
+		List<Supplier<CompletableFuture<?>>> steps = new ArrayList<>();
+		this.reservations.forEach((claim, request) -> steps
+			.add(() -> request.makeAsync().whenComplete((made, error) -> recordFailure(claim, error))));
+		LockClaim.inAcquisitionOrder(this.claims).forEach((claim) -> steps.add(() -> enterAsync(claim, entry)));
+		CompletableFuture<?> entered = steps.get(0).get();
+		for (Supplier<CompletableFuture<?>> step : steps.subList(1, steps.size())) {
+			entered = entered.thenCompose((previous) -> step.get());
 		}
 		return entered;
 	}
@@ -177,10 +193,14 @@ public final class CriticalSection {
 			if (error == null) {
 				add(entered);
 			}
-			else if (Futures.cause(error) instanceof LockNotAcquiredException ex) {
-				notAcquired(claim, ex);
-			}
+			recordFailure(claim, error);
 		});
+	}
+
+	private void recordFailure(LockClaim claim, @Nullable Throwable error) {
+		if (error != null && Futures.cause(error) instanceof LockNotAcquiredException ex) {
+			notAcquired(claim, ex);
+		}
 	}
 
 	/** Remember an entry so that it can be canceled, unless this section is closed. */
@@ -304,13 +324,16 @@ public final class CriticalSection {
 
 	/**
 	 * Abandon a pending acquisition, and exit the remaining scopes in the background. If
-	 * the work has not run, {@code holdAtLeast} is ignored.
+	 * the work has not run, {@code holdAtLeast} is ignored, and its reservations are
+	 * given back.
 	 */
 	public void close() {
 		CompletableFuture<LockScope> entering;
+		boolean ran;
 		synchronized (this) {
 			this.closed = true;
 			entering = this.entering;
+			ran = this.started;
 			if (this.deadline != null) {
 				this.deadline.cancel();
 			}
@@ -326,6 +349,9 @@ public final class CriticalSection {
 		}
 		if (entering != null) {
 			entering.cancel(false);
+		}
+		if (!ran) {
+			this.reservations.values().forEach(Reservations.Request::giveBack);
 		}
 	}
 

@@ -27,7 +27,8 @@ class AcquisitionTests {
 
 	private Acquisition acquisition() {
 		LockContext context = LockFixtures.context(List.of(new FakeLockNode("node", this.time)), this.time);
-		return new Acquisition(context, List.of("a"), LockFixtures.settings(LockOptions.builder()), null);
+		return new Acquisition(context, List.of("a"), LockFixtures.settings(LockOptions.builder()),
+				new AcquisitionResult(context, List.of("a"), ""), null);
 	}
 
 	/**

@@ -331,8 +331,9 @@ class RaceChecks {
 		}
 
 		private Acquisition acquire() {
-			Acquisition acquisition = new Acquisition(this.context, List.of("a"), this.settings, (ended) -> {
-			});
+			Acquisition acquisition = new Acquisition(this.context, List.of("a"), this.settings,
+					new AcquisitionResult(this.context, List.of("a"), ""), (ended) -> {
+					});
 			acquisition.advance();
 			return acquisition;
 		}

@@ -25,7 +25,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 /** Tests for {@link LockRules}. */
 class LockRulesTests {
 
-	private static final String RESERVED = "begins with 'fence:{' or 'lock-queue:{', which are reserved for internal keys";
+	private static final String RESERVED = "begins with 'fence:{', 'lock-queue:{' or 'scheduled-time:{', which are reserved for internal keys";
 
 	private static Duration nanos(long nanos) {
 		return Duration.ofNanos(nanos);
@@ -78,6 +78,7 @@ class LockRulesTests {
 				arguments(LockRules.resource(" "), "is null or blank"),
 				arguments(LockRules.resource("fence:{a"), RESERVED),
 				arguments(LockRules.resource("lock-queue:{a"), RESERVED),
+				arguments(LockRules.resource("scheduled-time:{a"), RESERVED),
 				arguments(LockRules.resource("a:fence"), null), arguments(LockRules.resource("\ud83d\udcb0"), null),
 				arguments(LockRules.resource("\ud83d"),
 						"contains an unpaired surrogate and cannot be encoded in UTF-8"),

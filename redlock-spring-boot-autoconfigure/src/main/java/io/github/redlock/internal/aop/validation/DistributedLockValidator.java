@@ -28,6 +28,7 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.transaction.interceptor.BeanFactoryTransactionAttributeSourceAdvisor;
 import org.springframework.util.ClassUtils;
 
@@ -113,7 +114,28 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	 * context.
 	 */
 	public void validateChild(ConfigurableListableBeanFactory child) {
-		new DistributedLockValidator(this.advisor, child, this.proxyValidator).validate();
+		DistributedLockValidator validator = new DistributedLockValidator(this.advisor, child, this.proxyValidator);
+		validator.validate();
+		if (child.getBeansOfType(ScheduledAnnotationBeanPostProcessor.class, false, false)
+			.values()
+			.stream()
+			.anyMatch((scheduling) -> !scheduling.getScheduledTasks().isEmpty())) {
+			validator.requireHoldAtLeast("its child context lacks the lock auto-configuration",
+					"Add @ImportAutoConfiguration(DistributedLockAutoConfiguration.class) to the child context");
+		}
+	}
+
+	/** Return whether the validation has found a {@code @ScheduledLock} method. */
+	public boolean hasScheduledLocks() {
+		return this.schedules.foundScheduledLock();
+	}
+
+	/**
+	 * Reject a task without {@code holdAtLeast}, because its times cannot be observed.
+	 * @throws io.github.redlock.RedlockConfigurationException if there is such a task
+	 */
+	public void requireHoldAtLeast(String reason, String remedy) {
+		this.schedules.requireHoldAtLeast(reason, remedy);
 	}
 
 	/**

@@ -19,22 +19,22 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.aop.DistributedLockAttributes;
+import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.options.LockRules;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.format.annotation.DurationFormat.Unit;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.StringUtils;
 import org.springframework.util.StringValueResolver;
 
-/** Warns if a scheduled task would run more or less often than its schedule says. */
+/** Reports a scheduled task that would run more or less often than its schedule says. */
 final class ScheduleChecks {
 
 	/** The number of executions of a cron schedule whose intervals are compared. */
@@ -46,13 +46,25 @@ final class ScheduleChecks {
 
 	private final StringValueResolver placeholders;
 
+	private boolean foundScheduledLock;
+
+	/** A method that only the reservation of its scheduled times protects. */
+	private @Nullable MethodDescription withoutHold;
+
 	ScheduleChecks(ConfigurableListableBeanFactory beanFactory) {
 		this.placeholders = beanFactory::resolveEmbeddedValue;
 	}
 
 	void check(Method method, List<DistributedLockAttributes> locks) {
-		Set<Scheduled> schedules = AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class,
-				Schedules.class);
+		Set<Scheduled> schedules = LockAnnotations.schedules(method);
+		for (DistributedLockAttributes lock : locks) {
+			this.foundScheduledLock |= lock.description().scheduled();
+			if (lock.description().scheduled() && lock.options().holdAtLeast().isEmpty() && schedules.stream()
+				.anyMatch(
+						(each) -> !Scheduled.CRON_DISABLED.equals(this.placeholders.resolveStringValue(each.cron())))) {
+				this.withoutHold = lock.description();
+			}
+		}
 		if (schedules.isEmpty() || locks.isEmpty()) {
 			return;
 		}
@@ -72,6 +84,18 @@ final class ScheduleChecks {
 					"{} is scheduled every {}, but holdAtLeast = {} keeps it locked for longer,"
 							+ " so executions are skipped on all instances. Make 'holdAtLeast' shorter than the period",
 					task, LockRules.format(period), LockRules.format(holdAtLeast)));
+	}
+
+	boolean foundScheduledLock() {
+		return this.foundScheduledLock;
+	}
+
+	void requireHoldAtLeast(String reason, String remedy) {
+		if (this.withoutHold != null) {
+			throw this.withoutHold.invalid("holdAtLeast", "",
+					"is required, because " + reason + ", so the scheduled times cannot be reserved",
+					remedy + ", or set holdAtLeast to more than the difference between the instances' start times");
+		}
 	}
 
 	/** Return the shortest interval of a schedule, unless it is disabled or runs once. */

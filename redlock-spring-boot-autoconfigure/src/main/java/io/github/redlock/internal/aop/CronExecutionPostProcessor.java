@@ -1,0 +1,87 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.aop;
+
+import java.lang.reflect.Method;
+
+import io.github.redlock.annotation.ScheduledLock;
+import io.github.redlock.internal.aop.cron.CronExecution;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.Advisor;
+import org.springframework.aop.Pointcut;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+
+/**
+ * Attaches the current {@link CronExecution} to a {@code @ScheduledLock} call before any
+ * other advice runs, because {@code @Async} and reactive retries continue on another
+ * thread. No order value can achieve this position, because their post-processors add
+ * their advice first. The advice is therefore inserted into existing proxies.
+ */
+public final class CronExecutionPostProcessor implements BeanPostProcessor {
+
+	private static final Pointcut SCHEDULED_LOCKS = new StaticMethodMatcherPointcut() {
+
+		@Override
+		public boolean matches(Method method, Class<?> targetClass) {
+			return LockAnnotations.find(method, targetClass)
+				.stream()
+				.anyMatch((annotation) -> annotation.getRoot().getType() == ScheduledLock.class);
+		}
+
+	};
+
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		if (!(bean instanceof Advised) || bean instanceof AopInfrastructureBean) {
+			return bean;
+		}
+		Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
+		if (LockAnnotations.lockedMethods(type)
+			.stream()
+			.anyMatch((method) -> SCHEDULED_LOCKS.getMethodMatcher().matches(method, type))) {
+			for (Object each = bean; each instanceof Advised proxy; each = AopProxyUtils.getSingletonTarget(each)) {
+				if (!proxy.isFrozen()) {
+					proxy.addAdvisor(0, advisor(CronExecutionPostProcessor::attach));
+					if (AopProxyUtils.getSingletonTarget(proxy) instanceof Advised) {
+						proxy.addAdvisor(advisor(CronExecutionPostProcessor::passToInnerProxy));
+					}
+				}
+			}
+		}
+		return bean;
+	}
+
+	private static Advisor advisor(MethodInterceptor advice) {
+		return new DefaultPointcutAdvisor(SCHEDULED_LOCKS, advice);
+	}
+
+	private static @Nullable Object attach(MethodInvocation invocation) throws Throwable {
+		CronExecution.attachTo(invocation);
+		Object result = invocation.proceed();
+		Method method = invocation.getMethod();
+		return (result != null && ResultKind.of(method, method.getDeclaringClass()) == ResultKind.PUBLISHER)
+				? ReactiveSection.attachCronExecution(method, result) : result;
+	}
+
+	private static @Nullable Object passToInnerProxy(MethodInvocation invocation) throws Throwable {
+		CronExecution former = CronExecution.bind(CronExecution.of(invocation));
+		try {
+			return invocation.proceed();
+		}
+		finally {
+			CronExecution.bind(former);
+		}
+	}
+
+}

@@ -1,0 +1,119 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.aop.cron;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+
+import io.github.redlock.internal.reservation.Reservations;
+import io.github.redlock.internal.reservation.ScheduledTime;
+import io.github.redlock.internal.scope.LockClaim;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.scheduling.support.CronTrigger;
+import org.springframework.scheduling.support.SimpleTriggerContext;
+
+/**
+ * One execution of a cron task on this instance. Each {@code @ScheduledLock} call in it
+ * reserves the latest time that is due. A late call therefore never requests an older
+ * time, and a reservation can expire after the following time. Thread-safe.
+ */
+public final class CronExecution {
+
+	private static final ThreadLocal<@Nullable CronExecution> CURRENT = new ThreadLocal<>();
+
+	/** How far the clock of another instance can be behind without repeating a time. */
+	private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
+
+	/** Stands for the next interval if an expression is too rare for Spring's search. */
+	private static final Duration NEVER = Duration.ofDays(366);
+
+	private final Reservations.Execution reserved = new Reservations.Execution();
+
+	private final Runnable task;
+
+	private final CronTrigger trigger;
+
+	private final Clock clock;
+
+	private final Instant planned;
+
+	CronExecution(Runnable task, CronTrigger trigger, Clock clock, Instant planned) {
+		this.task = task;
+		this.trigger = trigger;
+		this.clock = clock;
+		this.planned = planned;
+	}
+
+	/** Return the execution that is running on the current thread, if any. */
+	public static @Nullable CronExecution current() {
+		return CURRENT.get();
+	}
+
+	/** Record the current execution in a call, which may continue on another thread. */
+	public static void attachTo(MethodInvocation call) {
+		((ProxyMethodInvocation) call).setUserAttribute(CronExecution.class.getName(), current());
+	}
+
+	/** Return the execution that has made a call, if any. */
+	public static @Nullable CronExecution of(MethodInvocation call) {
+		Object attached = ((ProxyMethodInvocation) call).getUserAttribute(CronExecution.class.getName());
+		return (attached instanceof CronExecution execution) ? execution : current();
+	}
+
+	/** Bind an execution to the current thread, and return the former one. */
+	public static @Nullable CronExecution bind(@Nullable CronExecution execution) {
+		CronExecution former = CURRENT.get();
+		CURRENT.set(execution);
+		return former;
+	}
+
+	/**
+	 * Prepare the reservations of a call.
+	 * @param scheduledBean the target of the call if its method has {@code @Scheduled}.
+	 * All schedules of that method then count as one task, although Spring has a task for
+	 * each
+	 */
+	public Reservations.Request request(Reservations reservations, LockClaim claim, @Nullable Object scheduledBean) {
+		Instant now = this.clock.instant();
+		Instant due = latestDue(now);
+		Object task = (scheduledBean != null) ? List.of(this.task.toString(), System.identityHashCode(scheduledBean))
+				: this.task;
+		return reservations.request(this.reserved, task, new ScheduledTime(due, next(due).plus(CLOCK_MARGIN), now),
+				claim.resources(), claim.options());
+	}
+
+	/**
+	 * Return the latest time that is due, or the planned time after an early start. The
+	 * search bisects, because a clock can jump by years.
+	 */
+	private Instant latestDue(Instant now) {
+		Instant due = this.planned;
+		Instant limit = now;
+		while (!next(due).isAfter(now)) {
+			Instant middle = due.plus(Duration.between(due, limit).dividedBy(2));
+			if (next(middle).isAfter(now)) {
+				limit = middle;
+			}
+			else {
+				due = next(middle);
+			}
+		}
+		return due;
+	}
+
+	private Instant next(Instant after) {
+		SimpleTriggerContext context = new SimpleTriggerContext(this.clock);
+		context.update(after, after, after);
+		return Objects.requireNonNullElse(this.trigger.nextExecution(context), after.plus(NEVER));
+	}
+
+}
