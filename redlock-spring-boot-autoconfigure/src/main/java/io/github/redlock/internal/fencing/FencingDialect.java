@@ -6,7 +6,9 @@
 package io.github.redlock.internal.fencing;
 
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.util.Locale;
 import java.util.Optional;
@@ -15,6 +17,7 @@ import javax.sql.DataSource;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -92,9 +95,26 @@ enum FencingDialect {
 			WHEN NOT MATCHED THEN INSERT (resource_key, token, version) VALUES (n.resource_key, n.token, 1)""",
 			"SELECT CONCAT_WS(' ', DATABASE_PATH(), DATABASE(), CURRENT_SCHEMA)");
 
+	/** The MySQL upsert that changes the version unless the token is stale. */
+	static final String STORE_UNLESS_STALE = "INSERT INTO redlock_fence (resource_key, token, version) VALUES (?, ?, ?)"
+			+ " ON DUPLICATE KEY UPDATE version = CASE WHEN token > ? THEN version ELSE ? END, token = GREATEST(token, ?)";
+
+	/**
+	 * The update count of an upsert that has changed an existing row. By default, the
+	 * drivers report the same count for a new row as for an unchanged one.
+	 * @see <a href="https://dev.mysql.com/doc/refman/8.4/en/insert-on-duplicate.html">The
+	 * MySQL reference</a>
+	 */
+	static final int ROW_CHANGED = 2;
+
 	private static final String PG_CONNECTION = "org.postgresql.PGConnection";
 
 	private static final String ACTIVE_TRANSACTION = "25001";
+
+	private static final String SERIALIZATION_FAILURE = "40001";
+
+	/** The error ER_CHECKREAD, which MariaDB reports with innodb_snapshot_isolation. */
+	private static final int MARIADB_RECORD_CHANGED = 1020;
 
 	/** The statement that locks a row. Its parameters are the key and twice the token. */
 	final String upsert;
@@ -115,6 +135,57 @@ enum FencingDialect {
 			case "H2" -> H2;
 			default -> null;
 		});
+	}
+
+	/** Return the arguments of {@link #STORE_UNLESS_STALE}. */
+	static Object[] storeArguments(String key, long token, long version) {
+		return new Object[] { key, token, version, token, version, token };
+	}
+
+	/**
+	 * Return whether a query has timed out. PostgreSQL reports that as a cancellation,
+	 * and so does Connector/J for a server-side prepared statement.
+	 */
+	static boolean isTimeout(DataAccessException error) {
+		return error.getCause() instanceof SQLException cause && (cause instanceof SQLTimeoutException
+				|| "57014".equals(cause.getSQLState()) || "70100".equals(cause.getSQLState()));
+	}
+
+	boolean isEmbedded(DatabaseMetaData metadata) throws SQLException {
+		return this == H2 && metadata.getURL().contains(":mem:");
+	}
+
+	boolean upsertReturnsRow() {
+		return this == POSTGRESQL;
+	}
+
+	/** Return whether the update count of an upsert shows that a token was accepted. */
+	boolean reliesOnUpdateCount() {
+		return this == MYSQL;
+	}
+
+	/**
+	 * Return whether the database lets a repeatable-read transaction update a row that
+	 * has changed since its snapshot.
+	 */
+	boolean hidesStaleSnapshots() {
+		return this == MYSQL;
+	}
+
+	/**
+	 * Return whether the database can end a transaction and then accept further
+	 * statements, as MySQL does after a deadlock or a {@code TRUNCATE} statement.
+	 */
+	boolean endsTransactionsImplicitly() {
+		return this == MYSQL;
+	}
+
+	/**
+	 * Return whether the database itself has rejected an update from a stale snapshot.
+	 */
+	boolean isSerializationFailure(DataAccessException error) {
+		return error.getCause() instanceof SQLException cause && ((this == MYSQL)
+				? cause.getErrorCode() == MARIADB_RECORD_CHANGED : SERIALIZATION_FAILURE.equals(cause.getSQLState()));
 	}
 
 	/**

@@ -10,20 +10,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLTimeoutException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.Properties;
-import java.util.Set;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -31,11 +24,7 @@ import javax.sql.DataSource;
 
 import io.github.redlock.RedlockConfigurationException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-import org.springframework.core.NestedExceptionUtils;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.support.DataAccessUtils;
@@ -46,12 +35,8 @@ import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
-import org.springframework.jdbc.datasource.init.ScriptException;
-import org.springframework.jdbc.datasource.init.ScriptUtils;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.Assert;
-import org.springframework.util.ClassUtils;
 
 /**
  * The table {@code redlock_fence}, which stores the highest fencing token of each
@@ -69,42 +54,13 @@ import org.springframework.util.ClassUtils;
  */
 public final class FencingTable {
 
-	private static final Logger logger = LoggerFactory.getLogger(FencingTable.class);
-
-	/** The number of rows that one transaction of the cleanup locks. */
-	private static final int CLEANUP_BATCH_SIZE = 100;
-
-	/** The error ER_CHECKREAD, which MariaDB reports with innodb_snapshot_isolation. */
-	private static final int MARIADB_RECORD_CHANGED = 1020;
-
-	/** The errors ER_LOCK_WAIT_TIMEOUT and ER_LOCK_DEADLOCK of MySQL and MariaDB. */
-	private static final Set<Integer> MYSQL_BLOCKED = Set.of(1205, 1213);
-
-	private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
-
 	private static final String SELECT = "SELECT token, version FROM redlock_fence WHERE resource_key = ?";
 
 	private static final String LOCK = "INSERT INTO redlock_fence (resource_key, token, version) VALUES (?, 0, 0)"
 			+ " ON DUPLICATE KEY UPDATE version = version";
 
-	/** Changes no column for a stale token, and always changes the version otherwise. */
-	private static final String STORE_UNLESS_STALE = "INSERT INTO redlock_fence (resource_key, token, version) VALUES (?, ?, ?)"
-			+ " ON DUPLICATE KEY UPDATE version = CASE WHEN token > ? THEN version ELSE ? END, token = GREATEST(token, ?)";
-
-	/**
-	 * The update count of an upsert that has changed an existing row. By default, the
-	 * drivers report the same count for a new row as for an unchanged one.
-	 * @see <a href="https://dev.mysql.com/doc/refman/8.4/en/insert-on-duplicate.html">The
-	 * MySQL reference</a>
-	 */
-	private static final int ROW_CHANGED = 2;
-
 	/** Leaves room for the increments of later transactions. */
 	private static final long MAX_RANDOM_VERSION = Long.MAX_VALUE / 2;
-
-	private static final String SHARDING_CONNECTION = "org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection";
-
-	private static final String MYSQL_CONNECTION = "com.mysql.cj.MysqlConnection";
 
 	private static final RowMapper<Row> ROW = (row, number) -> new Row(row.getLong(1), row.getLong(2));
 
@@ -139,132 +95,9 @@ public final class FencingTable {
 	 * is not usable
 	 */
 	public static FencingTable open(DataSource dataSource, Predicate<Boolean> initialize) {
-		try (Connection connection = dataSource.getConnection()) {
-			rejectShardingSphere(connection);
-			DatabaseMetaData metadata = connection.getMetaData();
-			String product = metadata.getDatabaseProductName();
-			FencingDialect dialect = FencingDialect.of(product)
-				.orElseThrow(() -> new RedlockConfigurationException(
-						"The fencing table does not support the database " + product + ".",
-						"Use PostgreSQL, MySQL, MariaDB or H2, or set redlock.fencing.jdbc.enabled=false and check"
-								+ " fencing tokens in your own statements."));
-			boolean autoCommit = connection.getAutoCommit();
-			connection.setAutoCommit(true);
-			boolean embedded = dialect == FencingDialect.H2 && metadata.getURL().contains(":mem:");
-			check(connection, dialect, initialize.test(embedded) ? create(connection, dialect) : null);
-			logger.info("Spring-managed transactions under exclusive locks are fenced in the table redlock_fence ({})",
-					product);
-			connection.setAutoCommit(autoCommit);
-			boolean closes = timeoutClosesConnection(connection);
-			if (closes) {
-				logger
-					.warn("The wait for a row of the fencing table does not end with its lock, because queryTimeoutKillsConnection is enabled."
-							+ " Disable that option or lower innodb_lock_wait_timeout, or one hung transaction can exhaust the connection pool");
-			}
-			return new FencingTable(dataSource, dialect, autoCommit, closes);
-		}
-		catch (SQLException ex) {
-			throw new RedlockConfigurationException("Cannot connect to the database of the fencing table.",
-					"Check the data source, or set redlock.fencing.jdbc.enabled=false.", ex);
-		}
-	}
-
-	/**
-	 * Return whether Connector/J closes a connection after a query timeout. HikariCP does
-	 * not notice that, and goes on providing the connection to other callers.
-	 */
-	private static boolean timeoutClosesConnection(Connection connection) {
-		try {
-			Class<?> type = ClassUtils.forName(MYSQL_CONNECTION, null);
-			return connection.isWrapperFor(type)
-					&& type.getMethod("getProperties").invoke(connection.unwrap(type)) instanceof Properties settings
-					&& settings.getProperty("queryTimeoutKillsConnection", "").matches("(?i)true|yes");
-		}
-		catch (ReflectiveOperationException | SQLException | RuntimeException ex) {
-			// The driver is not Connector/J, or a wrapper hides it.
-			return false;
-		}
-	}
-
-	private static void rejectShardingSphere(Connection connection) throws SQLException {
-		if (ClassUtils.isPresent(SHARDING_CONNECTION, null)
-				&& connection.isWrapperFor(ClassUtils.resolveClassName(SHARDING_CONNECTION, null))) {
-			throw new RedlockConfigurationException(
-					"The fencing table does not support ShardingSphere, which can commit the token and the data in"
-							+ " different databases and thus lose updates.",
-					"Set redlock.fencing.jdbc.enabled=false. Locks work without the table. To stop a paused holder, store the"
-							+ " fencing token in the protected row.");
-		}
-	}
-
-	/**
-	 * Create the table. A failure is only returned, because another instance may be
-	 * creating the table concurrently.
-	 */
-	private static @Nullable ScriptException create(Connection connection, FencingDialect dialect) {
-		try {
-			ScriptUtils.executeSqlScript(connection,
-					new ClassPathResource(dialect.schema(), FencingTable.class.getClassLoader()));
-			return null;
-		}
-		catch (ScriptException ex) {
-			return ex;
-		}
-	}
-
-	private static void check(Connection connection, FencingDialect dialect, @Nullable ScriptException creation) {
-		try (Statement statement = connection.createStatement()) {
-			statement
-				.executeUpdate("UPDATE redlock_fence SET token = token, version = version WHERE resource_key = ''");
-			if (dialect == FencingDialect.MYSQL) {
-				rejectTableThatChangesRows(connection);
-			}
-		}
-		catch (SQLException | DataAccessException ex) {
-			throw new RedlockConfigurationException(
-					"The fencing table redlock_fence is missing or not writable: "
-							+ String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage())
-								.lines()
-								.findFirst()
-								.orElse(""),
-					"Create the table with the script classpath:" + dialect.schema()
-							+ ((creation == null) ? ", or set redlock.fencing.jdbc.initialize-schema=always" : "")
-							+ ". The application needs SELECT, INSERT, UPDATE and DELETE privileges on the table.",
-					(creation != null) ? creation : ex);
-		}
-	}
-
-	/**
-	 * Store a stale token in a row that is rolled back. Both the update count and the
-	 * snapshot check rely on an update that changes nothing.
-	 */
-	private static void rejectTableThatChangesRows(Connection connection) throws SQLException {
-		String key = UUID.randomUUID().toString();
-		TimedStatements statements = new TimedStatements(new SingleConnectionDataSource(connection, true));
-		Duration timeout = timeoutClosesConnection(connection) ? null : CHECK_TIMEOUT;
-		connection.setAutoCommit(false);
-		try {
-			statements.execute(timeout, PreparedStatement::executeUpdate, STORE_UNLESS_STALE, key, 2, 1, 2, 1, 2);
-			// With system versioning, the count includes a row of the history.
-			if (statements.execute(timeout, PreparedStatement::executeUpdate, STORE_UNLESS_STALE, key, 1, 1, 1, 1,
-					1) >= ROW_CHANGED) {
-				throw new RedlockConfigurationException(
-						"The fencing table redlock_fence changes rows by itself, which can hide a stale token or snapshot.",
-						"Remove its BEFORE UPDATE triggers and its system versioning.");
-			}
-		}
-		catch (DataAccessException ex) {
-			boolean blocked = isTimeout(ex)
-					|| (ex.getCause() instanceof SQLException cause && MYSQL_BLOCKED.contains(cause.getErrorCode()));
-			if (!blocked) {
-				throw ex;
-			}
-			logger.warn("The fencing table was not checked for triggers, because another transaction blocks new rows."
-					+ " Verify that resource_key is its primary key, and that it has no BEFORE UPDATE trigger or system versioning");
-		}
-		finally {
-			connection.rollback();
-		}
+		FencingTableInitializer.Result database = FencingTableInitializer.initialize(dataSource, initialize);
+		return new FencingTable(dataSource, database.dialect(), database.autoCommit(),
+				database.timeoutClosesConnection());
 	}
 
 	/**
@@ -291,12 +124,12 @@ public final class FencingTable {
 		return this.dataSource.equals(dataSource);
 	}
 
-	/**
-	 * Return whether the database lets a repeatable-read transaction update a row that
-	 * has changed since its snapshot.
-	 */
-	boolean hidesStaleSnapshots() {
-		return this.dialect == FencingDialect.MYSQL;
+	DataSource dataSource() {
+		return this.dataSource;
+	}
+
+	FencingDialect dialect() {
+		return this.dialect;
 	}
 
 	/**
@@ -305,7 +138,7 @@ public final class FencingTable {
 	 * {@code innodb_snapshot_isolation}.
 	 */
 	boolean rejectsChangedRows(int isolation) {
-		return isolation >= Connection.TRANSACTION_REPEATABLE_READ && (!hidesStaleSnapshots()
+		return isolation >= Connection.TRANSACTION_REPEATABLE_READ && (!this.dialect.hidesStaleSnapshots()
 				|| this.jdbc.query("SHOW VARIABLES LIKE 'innodb_snapshot_isolation'", (row, number) -> row.getString(2))
 					.contains("ON"));
 	}
@@ -327,15 +160,7 @@ public final class FencingTable {
 	 * Without auto-commit, a query outside a transaction starts one that nothing ends.
 	 */
 	boolean inheritsSnapshots() {
-		return !this.autoCommit && hidesStaleSnapshots();
-	}
-
-	/**
-	 * Return whether the database can end a transaction and then accept further
-	 * statements, as MySQL does after a deadlock or a {@code TRUNCATE} statement.
-	 */
-	boolean endsTransactionsImplicitly() {
-		return this.dialect == FencingDialect.MYSQL;
+		return !this.autoCommit && this.dialect.hidesStaleSnapshots();
 	}
 
 	/** End the snapshot of a transaction that has just begun. */
@@ -378,23 +203,6 @@ public final class FencingTable {
 		return DataAccessUtils.singleResult(jdbc.query(SELECT + " FOR UPDATE", ROW, key));
 	}
 
-	/**
-	 * Return whether the database itself has rejected an update from a stale snapshot.
-	 */
-	boolean isSerializationFailure(DataAccessException error) {
-		return error.getCause() instanceof SQLException cause && ((this.dialect == FencingDialect.MYSQL)
-				? cause.getErrorCode() == MARIADB_RECORD_CHANGED : "40001".equals(cause.getSQLState()));
-	}
-
-	/**
-	 * Return whether a query has timed out. PostgreSQL reports that as a cancellation,
-	 * and so does Connector/J for a server-side prepared statement.
-	 */
-	static boolean isTimeout(DataAccessException error) {
-		return error.getCause() instanceof SQLException cause && (cause instanceof SQLTimeoutException
-				|| "57014".equals(cause.getSQLState()) || "70100".equals(cause.getSQLState()));
-	}
-
 	/** Return whether PostgreSQL has refused a statement because of an earlier error. */
 	static boolean isAborted(DataAccessException error) {
 		return error.getCause() instanceof SQLException cause && "25P02".equals(cause.getSQLState());
@@ -407,21 +215,22 @@ public final class FencingTable {
 	 * timeout
 	 */
 	Row store(String key, long token, @Nullable Duration timeout) {
-		if (this.dialect != FencingDialect.MYSQL) {
+		if (!this.dialect.reliesOnUpdateCount()) {
 			return storeAndIncrement(key, token, timeout);
 		}
 		// The upsert cannot return the row, so choose its version instead of reading it.
 		long version = this.random.nextLong(1, MAX_RANDOM_VERSION);
-		int count = lockRow(timeout, PreparedStatement::executeUpdate, STORE_UNLESS_STALE, key, token, version, token,
-				version, token);
-		return (count == ROW_CHANGED) ? new Row(token, version) : Objects.requireNonNull(read(this.jdbc, key));
+		int count = lockRow(timeout, PreparedStatement::executeUpdate, FencingDialect.STORE_UNLESS_STALE,
+				FencingDialect.storeArguments(key, token, version));
+		return (count == FencingDialect.ROW_CHANGED) ? new Row(token, version)
+				: Objects.requireNonNull(read(this.jdbc, key));
 	}
 
 	/**
 	 * Like {@link #store}, but raise the version by one, which reveals the former one.
 	 */
 	Row storeAndIncrement(String key, long token, @Nullable Duration timeout) {
-		if (this.dialect == FencingDialect.POSTGRESQL) {
+		if (this.dialect.upsertReturnsRow()) {
 			return lockRow(timeout, FencingTable::queryRow, this.dialect.upsert, key, token, token);
 		}
 		try {
@@ -480,47 +289,6 @@ public final class FencingTable {
 		if (manual) {
 			connection.commit();
 		}
-	}
-
-	/**
-	 * Delete the rows whose token is lower than the given one, in small transactions.
-	 * @return the number of deleted rows
-	 */
-	int deleteBelow(long token) {
-		TransactionTemplate transaction = this.dialect.readCommitted(this.dataSource);
-		int deleted = 0;
-		String after = "";
-		while (true) {
-			List<String> keys = this.jdbc.query(
-					"SELECT resource_key FROM redlock_fence WHERE resource_key > ? AND token < ? ORDER BY resource_key LIMIT "
-							+ CLEANUP_BATCH_SIZE,
-					(row, number) -> row.getString(1), after, token);
-			if (keys.isEmpty()) {
-				return deleted;
-			}
-			deleted += Objects.requireNonNull(transaction.execute((status) -> deleteUnlocked(keys, token)));
-			after = keys.get(keys.size() - 1);
-		}
-	}
-
-	/** Skip locked rows, so that the cleanup never waits while it blocks other rows. */
-	private int deleteUnlocked(List<String> keys, long token) {
-		List<String> locked = lockUnlocked(keys, token);
-		this.jdbc.batchUpdate("DELETE FROM redlock_fence WHERE resource_key = ?",
-				locked.stream().map((key) -> new Object[] { key }).toList());
-		return locked.size();
-	}
-
-	private List<String> lockUnlocked(List<String> keys, long token) {
-		return this.jdbc.query(
-				"SELECT resource_key FROM redlock_fence WHERE token < " + token + " AND resource_key IN ("
-						+ String.join(", ", Collections.nCopies(keys.size(), "?")) + ") FOR UPDATE SKIP LOCKED",
-				(row, number) -> row.getString(1), keys.toArray());
-	}
-
-	/** Run the locking query of the cleanup for a row that does not exist. */
-	void tryCleanup() {
-		this.dialect.readCommitted(this.dataSource).execute((status) -> lockUnlocked(List.of(""), 0));
 	}
 
 	/**

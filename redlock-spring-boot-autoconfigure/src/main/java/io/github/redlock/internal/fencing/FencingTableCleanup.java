@@ -6,6 +6,9 @@
 package io.github.redlock.internal.fencing;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 
 import io.github.redlock.internal.concurrent.Nanos;
@@ -14,6 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Periodically deletes old rows from the {@link FencingTable}. Tokens are timestamps in
@@ -25,7 +30,12 @@ public final class FencingTableCleanup {
 
 	private static final long MAX_INTERVAL_NANOS = Duration.ofHours(1).toNanos();
 
-	private final FencingTable table;
+	/** The number of rows that one transaction locks. */
+	private static final int BATCH_SIZE = 100;
+
+	private final JdbcTemplate jdbc;
+
+	private final TransactionTemplate transaction;
 
 	private final long retentionNanos;
 
@@ -33,7 +43,8 @@ public final class FencingTableCleanup {
 
 	/** Create a cleanup that runs until the given time source is closed. */
 	public FencingTableCleanup(FencingTable table, Duration retention, TimeSource time) {
-		this.table = table;
+		this.jdbc = new JdbcTemplate(table.dataSource());
+		this.transaction = table.dialect().readCommitted(table.dataSource());
 		this.retentionNanos = Nanos.of(retention);
 		this.time = time;
 	}
@@ -41,7 +52,8 @@ public final class FencingTableCleanup {
 	/** Schedule the first run, unless the database lacks the required syntax. */
 	public void start() {
 		try {
-			this.table.tryCleanup();
+			// No row has an empty key.
+			this.transaction.execute((status) -> lockUnlocked(List.of(""), 0));
 		}
 		catch (BadSqlGrammarException ex) {
 			logger.warn("Old rows cannot be deleted from the fencing table, because the database rejects SKIP LOCKED."
@@ -64,13 +76,48 @@ public final class FencingTableCleanup {
 
 	private void run() {
 		try {
-			int deleted = this.table.deleteBelow(this.time.wallClockMicros() - this.retentionNanos / 1000);
+			int deleted = deleteBelow(this.time.wallClockMicros() - this.retentionNanos / 1000);
 			logger.debug("Deleted {} old rows from the fencing table", deleted);
 		}
 		catch (RuntimeException ex) {
 			logger.warn("Failed to delete old rows from the fencing table; retrying later: {}", ex.toString());
 		}
 		schedule();
+	}
+
+	/**
+	 * Delete the rows whose token is lower than the given one, in small transactions.
+	 * @return the number of deleted rows
+	 */
+	private int deleteBelow(long token) {
+		int deleted = 0;
+		String after = "";
+		while (true) {
+			List<String> keys = this.jdbc.query(
+					"SELECT resource_key FROM redlock_fence WHERE resource_key > ? AND token < ? ORDER BY resource_key LIMIT "
+							+ BATCH_SIZE,
+					(row, number) -> row.getString(1), after, token);
+			if (keys.isEmpty()) {
+				return deleted;
+			}
+			deleted += Objects.requireNonNull(this.transaction.execute((status) -> deleteUnlocked(keys, token)));
+			after = keys.get(keys.size() - 1);
+		}
+	}
+
+	/** Skip locked rows, so that the cleanup never waits while it blocks other rows. */
+	private int deleteUnlocked(List<String> keys, long token) {
+		List<String> locked = lockUnlocked(keys, token);
+		this.jdbc.batchUpdate("DELETE FROM redlock_fence WHERE resource_key = ?",
+				locked.stream().map((key) -> new Object[] { key }).toList());
+		return locked.size();
+	}
+
+	private List<String> lockUnlocked(List<String> keys, long token) {
+		return this.jdbc.query(
+				"SELECT resource_key FROM redlock_fence WHERE token < " + token + " AND resource_key IN ("
+						+ String.join(", ", Collections.nCopies(keys.size(), "?")) + ") FOR UPDATE SKIP LOCKED",
+				(row, number) -> row.getString(1), keys.toArray());
 	}
 
 }

@@ -226,10 +226,11 @@ public final class TransactionFence {
 			table.endSnapshot();
 		}
 		// An inherited transaction ignores the isolation level that is declared later.
-		boolean checkSnapshot = late && !missing.isEmpty() && table.hidesStaleSnapshots() && (table.inheritsSnapshots()
+		boolean checkSnapshot = late && !missing.isEmpty() && table.dialect().hidesStaleSnapshots() && (table
+			.inheritsSnapshots()
 				|| database.isolation(this.declaredIsolation) == TransactionDefinition.ISOLATION_REPEATABLE_READ);
 		missing.forEach((key, lock) -> lockRow(table, key, lock, checkSnapshot && !this.storedByInner.contains(lock)));
-		this.mayEndEarly |= table.endsTransactionsImplicitly();
+		this.mayEndEarly |= table.dialect().endsTransactionsImplicitly();
 	}
 
 	private void lockRow(FencingTable table, String key, DefaultLockHandle lock, boolean checkSnapshot) {
@@ -265,7 +266,7 @@ public final class TransactionFence {
 			}
 		}
 		catch (DataAccessException ex) {
-			if (table.isSerializationFailure(ex)) {
+			if (table.dialect().isSerializationFailure(ex)) {
 				outcome = Fencing.STALE_SNAPSHOT;
 				throw staleSnapshot(lock, ex);
 			}
@@ -277,7 +278,7 @@ public final class TransactionFence {
 								+ "), because the holder may be waiting for it. Wait for workers outside a transaction",
 						ex);
 			}
-			if (timeout != null && FencingTable.isTimeout(ex)) {
+			if (timeout != null && FencingDialect.isTimeout(ex)) {
 				throw new QueryTimeoutException("Cannot fence " + lock.resources()
 						+ ": the wait for its row of the fencing table"
 						+ " timed out. A former holder's transaction is probably still open. Find out why it hangs, and let the"

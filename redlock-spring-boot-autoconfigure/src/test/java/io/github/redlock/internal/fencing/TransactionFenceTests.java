@@ -30,6 +30,7 @@ import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.VirtualTime;
 import io.github.redlock.test.InMemoryLocks;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,7 +75,14 @@ class TransactionFenceTests {
 
 	private final FencingTable table = spy(FencingTable.open(this.dataSource, (embedded) -> true));
 
+	private final FencingDialect dialect = spy(this.table.dialect());
+
 	private final LockHandle lock = this.opened.add(InMemoryLocks.create()).getRedlock().acquire("a");
+
+	@BeforeEach
+	void spyOnDialect() {
+		willReturn(this.dialect).given(this.table).dialect();
+	}
 
 	@Test
 	void rejectsSnapshotThatLacksTheLastCommit() {
@@ -142,13 +150,13 @@ class TransactionFenceTests {
 	private void commitTwiceAndHaveSnapshotAt(long version) {
 		commit();
 		commit();
-		willReturn(true).given(this.table).hidesStaleSnapshots();
+		willReturn(true).given(this.dialect).hidesStaleSnapshots();
 		willReturn(version).given(this.table).versionInSnapshot(any(), any());
 	}
 
 	@Test
 	void rejectsCommitOnlyIfRowHasChangedAfterImplicitCommit() {
-		willReturn(true).given(this.table).endsTransactionsImplicitly();
+		willReturn(true).given(this.dialect).endsTransactionsImplicitly();
 		transaction((fence) -> {
 			this.jdbc.execute("COMMIT");
 			fence.verifyRows();
@@ -176,7 +184,7 @@ class TransactionFenceTests {
 	@ParameterizedTest
 	@CsvSource({ "REPEATABLE_READ, true", "READ_COMMITTED, false" })
 	void warningNamesEachTransactionAndPredictsFailuresOnlyIfSnapshotIsChecked(Isolation isolation, boolean checked) {
-		willReturn(true).given(this.table).hidesStaleSnapshots();
+		willReturn(true).given(this.dialect).hidesStaleSnapshots();
 		willReturn(0L, 1L, 2L).given(this.table).versionInSnapshot(any(), any());
 		DataSourceTransactionManager manager = new DataSourceTransactionManager(this.dataSource);
 		new TransactionGuard(new Warnings(true), () -> this.table, (resource) -> false)
@@ -197,10 +205,12 @@ class TransactionFenceTests {
 	@Test
 	void cleanupWarnsOnceAndStopsOnlyIfDatabaseRejectsItsQuery() {
 		VirtualTime time = new VirtualTime();
+		TransactionTemplate transaction = spy(this.dialect.readCommitted(this.dataSource));
+		willReturn(transaction).given(this.dialect).readCommitted(any());
 		FencingTableCleanup cleanup = new FencingTableCleanup(this.table, Duration.ofDays(1), time);
 		assertThat(LogCapture.during(cleanup::start)).isEmpty();
 		assertThat(time.scheduled()).isOne();
-		willThrow(new BadSqlGrammarException("", "", new SQLException())).given(this.table).tryCleanup();
+		willThrow(new BadSqlGrammarException("", "", new SQLException())).given(transaction).execute(any());
 		assertThat(LogCapture.during(cleanup::start)).singleElement().asString().contains("SKIP LOCKED");
 		assertThat(time.scheduled()).isOne();
 	}

@@ -9,12 +9,14 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,7 +84,8 @@ class PostgreSqlRepliesTests {
 		if (afterSavepoint) {
 			given(this.statement.execute(any())).willThrow(new SQLException("In a subtransaction", "25001"));
 		}
-		this.table.tryCleanup();
+		new FencingTableCleanup(this.table, Duration.ofDays(1), mock(TimeSource.class)).start();
+		then(this.connection).should().prepareStatement(endsWith(" SKIP LOCKED"));
 		then(this.statement).should().execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
 		then(this.connection).should(never()).setTransactionIsolation(anyInt());
 	}
