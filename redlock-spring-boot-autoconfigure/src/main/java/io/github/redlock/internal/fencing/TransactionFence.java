@@ -119,10 +119,7 @@ public final class TransactionFence {
 	 * @param late whether the transaction may already have read data
 	 */
 	public Result fenceScopes(List<LockScope> scopes, boolean late) {
-		if (this.failure != null) {
-			return Result.FAILED;
-		}
-		if (scopes.isEmpty()) {
+		if (this.failure != null || scopes.isEmpty()) {
 			return Result.DONE;
 		}
 		if (this.database == null) {
@@ -147,7 +144,7 @@ public final class TransactionFence {
 		catch (RuntimeException ex) {
 			this.database.failures.log(ex);
 			this.failure = ex;
-			return Result.FAILED;
+			return Result.DONE;
 		}
 	}
 
@@ -430,14 +427,11 @@ public final class TransactionFence {
 	/** The result of {@link #fenceScopes}. */
 	public enum Result {
 
-		/** All rows that the scopes need are locked. */
+		/** All rows are locked, unless there is a {@link TransactionFence#failure()}. */
 		DONE,
 
 		/** The transaction has no access to the fencing table. */
-		NO_TABLE,
-
-		/** The transaction has a {@link TransactionFence#failure() failure}. */
-		FAILED
+		NO_TABLE
 
 	}
 
