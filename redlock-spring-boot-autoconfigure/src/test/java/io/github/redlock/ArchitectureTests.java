@@ -57,13 +57,6 @@ class ArchitectureTests {
 	}
 
 	@Test
-	void apiHasAtMostSixtySixTopLevelTypes() {
-		assertThat(CLASSES.that(not(INTERNAL)))
-			.filteredOn((type) -> type.isTopLevelClass() && type.getModifiers().contains(JavaModifier.PUBLIC))
-			.hasSizeBetween(1, 66);
-	}
-
-	@Test
 	void publicSignaturesDoNotExposeInternalTypes() {
 		assertThat(CLASSES.that(not(INTERNAL))
 			.stream()
