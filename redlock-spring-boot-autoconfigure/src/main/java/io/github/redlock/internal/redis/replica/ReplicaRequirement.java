@@ -33,6 +33,9 @@ public final class ReplicaRequirement {
 	/** How long no {@code WAIT} command is sent after the server has rejected one. */
 	static final long REJECTION_NANOS = Duration.ofSeconds(5).toNanos();
 
+	/** The typical time to notice that a replica has left, and to reconnect later. */
+	private static final Duration RECOVERY_TIME = Duration.ofSeconds(3);
+
 	private static final Logger logger = BackgroundLogger.of(ReplicaRequirement.class);
 
 	private final String name;
@@ -166,9 +169,8 @@ public final class ReplicaRequirement {
 	}
 
 	public synchronized void sentinelsFound() {
-		// Noticing the departure and reconnecting add 3s to the wait for the demotion.
-		logger.info("Redis node {} is monitored by Sentinel. If its last replica leaves, locking pauses for about 18s",
-				this.name);
+		logger.info("Redis node {} is monitored by Sentinel. If its last replica leaves, locking pauses for about {}s",
+				this.name, Duration.ofNanos(CountedReplicas.DEMOTION_NANOS).plus(RECOVERY_TIME).toSeconds());
 		this.counted.markMonitored();
 	}
 
