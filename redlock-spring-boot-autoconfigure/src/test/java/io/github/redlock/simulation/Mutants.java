@@ -63,7 +63,7 @@ final class Mutants {
 				.edit("SharedLease.java", "this.readers++;", "this.readers += 2;"),
 			Mutant.of("a permit is handed off to a writer")
 				.revealedBy(Kind.HIGH_CONTENTION)
-				.edit("Handoff.java", "next.permits() == this.settings.permits()", "true"));
+				.edit("Handoff.java", "next.maxHolders() == this.settings.maxHolders()", "true"));
 
 	/** Wait queue bugs. These bugs can be detected only under sustained contention. */
 	static final List<Mutant> CONTENTION = List.of(
@@ -115,7 +115,7 @@ final class Mutants {
 			Mutant.of("all local waiters contact the nodes")
 				.revealedBy(Situation.MANY_THREADS)
 				.edit("WaitQueue.java",
-						"return this.active.size() + (awaitsHandoff ? this.leases.size() : 0) < permits",
+						"return this.active.size() + (awaitsHandoff ? this.leases.size() : 0) < maxHolders",
 						"return true"),
 			Mutant.of("a waiter insists on its permit index")
 				.revealedBy(Situation.PERMITS)
@@ -440,7 +440,7 @@ final class Mutants {
 			Mutant.of("a reader downgrades the key of another holder")
 				.edit("holders.lua", "callIfTypeMatches('GET', lock.key) == value", "true"),
 			Mutant.of("a downgraded lock is handed off to a writer")
-				.edit("Handoff.java", "request.permits() != LockRequest.SHARED && ", ""),
+				.edit("Handoff.java", "request.maxHolders() != LockRequest.SHARED && ", ""),
 			Mutant.of("a swap does not check the previous value")
 				.edit("swap.lua", "if not found and not lock.owned then", "if conflicts(lock) and not found then"),
 			Mutant.of("a swap keeps the previous reader")

@@ -58,7 +58,7 @@ record LockReference(LockRequest request, long acquiredAtMicros, long expiresAtM
 	String format(String randomValue) {
 		StringJoiner text = new StringJoiner(".").add("v1");
 		LongStream
-			.of(this.request.ttl().toMillis(), this.request.token(), this.request.permits(), this.request.index(),
+			.of(this.request.ttl().toMillis(), this.request.token(), this.request.maxHolders(), this.request.index(),
 					this.acquiredAtMicros, this.expiresAtMicros, Nanos.of(this.holdAtLeast),
 					(this.maxHold != null) ? Nanos.of(this.maxHold) : 0)
 			.forEach((number) -> text.add(Long.toString(number)));
@@ -75,11 +75,11 @@ record LockReference(LockRequest request, long acquiredAtMicros, long expiresAtM
 
 	/** Return the options that the lock keeps when it is resumed. */
 	LockOptions options() {
-		boolean read = this.request.permits() == LockRequest.SHARED;
+		boolean read = this.request.maxHolders() == LockRequest.SHARED;
 		return LockOptions.builder()
 			.ttl(this.request.ttl())
 			.mode(read ? LockMode.READ : LockMode.EXCLUSIVE)
-			.permits(read ? 1 : this.request.permits())
+			.permits(read ? 1 : this.request.maxHolders())
 			.holdAtLeast(this.holdAtLeast)
 			.maxHold(Objects.requireNonNullElse(this.maxHold, LockRules.FOREVER))
 			.build();

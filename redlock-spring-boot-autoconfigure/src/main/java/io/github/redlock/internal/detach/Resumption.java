@@ -53,7 +53,9 @@ public final class Resumption {
 			.mode()
 			.filter((mode) -> !detached.mode().orElseThrow().equals(mode))
 			.isPresent()
-				|| options.permits().filter((permits) -> permits != this.reference.request().permits()).isPresent()) {
+				|| options.permits()
+					.filter((permits) -> permits != this.reference.request().maxHolders())
+					.isPresent()) {
 			throw new IllegalArgumentException(
 					"A resumed lock keeps its mode and permits; remove 'mode' and 'permits' from the options");
 		}

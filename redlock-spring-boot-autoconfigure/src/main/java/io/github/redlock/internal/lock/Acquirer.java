@@ -178,7 +178,7 @@ public final class Acquirer {
 		StackReserve.check();
 		List<String> distinct = LockRules.requireResources(resources);
 		LockSettings settings = settings(options);
-		if (settings.permits() != 1 && distinct.size() > 1) {
+		if (settings.maxHolders() != 1 && distinct.size() > 1) {
 			throw new IllegalArgumentException("A read lock or a semaphore permit covers one resource, but " + distinct
 					+ " were requested; acquire them separately or use an exclusive lock");
 		}

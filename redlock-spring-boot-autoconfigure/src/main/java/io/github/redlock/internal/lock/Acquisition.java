@@ -293,7 +293,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 	private LockRequest nextRequest() {
 		int index = this.settings.isSemaphore() ? nextPermitIndex(this.attempt) : 0;
 		LockRequest request = new LockRequest(this.resources, this.context.values().get(), this.settings.ttl(),
-				LockRequest.NO_TOKEN, 1, this.settings.permits(), index, this.position.registerTicket(this.backoff));
+				LockRequest.NO_TOKEN, 1, this.settings.maxHolders(), index, this.position.registerTicket(this.backoff));
 
 		boolean expectHandoffs = this.result.isContended() && this.settings.autoExtend();
 		return (request.isExclusive() && this.result.needsToken())
@@ -302,7 +302,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	private int nextPermitIndex(@Nullable Attempt last) {
 		return (last != null) ? last.nextPermitIndex()
-				: PermitIndexes.first(this.settings.permits(), this.position.pollFreedIndex(), this.nodes.random);
+				: PermitIndexes.first(this.settings.maxHolders(), this.position.pollFreedIndex(), this.nodes.random);
 	}
 
 	// Step 3: count the votes

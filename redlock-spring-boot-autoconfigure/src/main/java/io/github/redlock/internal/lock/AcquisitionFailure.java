@@ -58,7 +58,7 @@ record AcquisitionFailure(Reason reason, String detail, @Nullable String owner, 
 			problem = "a writer holds it or is ahead in the queue";
 		}
 		else if (settings.isSemaphore()) {
-			problem = "all " + settings.permits() + " permits are in use or reserved for earlier callers";
+			problem = "all " + settings.maxHolders() + " permits are in use or reserved for earlier callers";
 		}
 		return new AcquisitionFailure(Reason.HELD, problem + ". Retry later, or increase the wait time", owner,
 				(last != null) ? last.round.lastError() : null);

@@ -120,7 +120,7 @@ final class Attempt {
 	}
 
 	void recordNotification(int node, int index) {
-		if (index > 0 && index <= this.round.request.permits()) {
+		if (index > 0 && index <= this.round.request.maxHolders()) {
 			this.suggestedIndex = index;
 		}
 		this.notifiedBy.accumulateAndGet(1L << node, (nodes, added) -> nodes | added);

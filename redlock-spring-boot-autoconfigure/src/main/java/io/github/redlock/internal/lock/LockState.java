@@ -169,11 +169,12 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	}
 
 	public int permits() {
-		return (mode() == LockMode.READ) ? 1 : this.settings.permits();
+		return (mode() == LockMode.READ) ? 1 : this.settings.maxHolders();
 	}
 
 	public LockMode mode() {
-		return (this.downgraded || this.settings.permits() == LockRequest.SHARED) ? LockMode.READ : LockMode.EXCLUSIVE;
+		return (this.downgraded || this.settings.maxHolders() == LockRequest.SHARED) ? LockMode.READ
+				: LockMode.EXCLUSIVE;
 	}
 
 	public List<LockAttempt> attempts() {
@@ -218,7 +219,7 @@ public final class LockState implements Renewal.Lock, ActiveLocks.Holder {
 	}
 
 	public long fencingToken() {
-		if (this.downgraded || this.settings.permits() != 1) {
+		if (this.downgraded || this.settings.maxHolders() != 1) {
 			throw new IllegalStateException("The lock on " + this.resources
 					+ " has no fencing token because it is a read lock or a semaphore permit. Use an exclusive lock instead");
 		}

@@ -38,7 +38,7 @@ final class PermitIndexes {
 	 * @param suggested an index that a node has announced as free, or 0
 	 */
 	static int next(VotingRound rejected, int suggested, RandomGenerator random) {
-		int permits = rejected.request.permits();
+		int permits = rejected.request.maxHolders();
 		if (suggested > 0 && suggested != rejected.request.index()) {
 			return suggested;
 		}
@@ -52,7 +52,7 @@ final class PermitIndexes {
 
 	/** Return whether another index is free on all nodes that voted {@code Taken}. */
 	static boolean hasAlternative(VotingRound rejected) {
-		return free(rejected.votesOf(Vote.Taken.class), rejected.request.permits()).findAny().isPresent();
+		return free(rejected.votesOf(Vote.Taken.class), rejected.request.maxHolders()).findAny().isPresent();
 	}
 
 	private static int pickFree(List<Vote.Taken> votes, int permits, RandomGenerator random) {

@@ -353,7 +353,7 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 			Map<Ticket, Entry> ahead = (request.ticket() != null) ? this.waiters.headMap(request.ticket())
 					: this.waiters;
 			return isHeldBy(request)
-					|| (!conflicts(request) && ahead.size() < request.permits() - takenPermits().count()
+					|| (!conflicts(request) && ahead.size() < request.maxHolders() - takenPermits().count()
 							&& ahead.values().stream().noneMatch((waiter) -> waiter.request.isExclusive()));
 		}
 

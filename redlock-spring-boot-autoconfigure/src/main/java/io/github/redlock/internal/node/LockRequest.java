@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * counters untouched
  * @param block the number of reserved tokens, which is at least 1. When the lock is
  * handed off within a process, each new holder uses the next reserved token
- * @param permits the maximum number of concurrent holders: 1 for an exclusive lock, or
+ * @param maxHolders the maximum number of concurrent holders: 1 for an exclusive lock, or
  * {@link #SHARED} for a read lock. A request with more than one permit always has a
  * single resource and no fencing token
  * @param index the index of a semaphore permit, starting at 1, or 0 for exclusive and
@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  * @param previousValue the value that {@link LockCommand#SWAP} replaces, or an empty
  * string
  */
-public record LockRequest(List<String> resources, String value, Duration ttl, long token, int block, int permits,
+public record LockRequest(List<String> resources, String value, Duration ttl, long token, int block, int maxHolders,
 		int index, @Nullable Ticket ticket, String previousValue) {
 
-	/** The value of {@link #permits()} in a request for a read lock. */
+	/** The value of {@link #maxHolders()} in a request for a read lock. */
 	public static final int SHARED = Integer.MAX_VALUE;
 
 	/** The value of {@link #token()} in a request that does not use fencing tokens. */
@@ -56,9 +56,9 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	}
 
 	/** Create a request whose {@link #previousValue()} is empty. */
-	public LockRequest(List<String> resources, String value, Duration ttl, long token, int block, int permits,
+	public LockRequest(List<String> resources, String value, Duration ttl, long token, int block, int maxHolders,
 			int index, @Nullable Ticket ticket) {
-		this(resources, value, ttl, token, block, permits, index, ticket, "");
+		this(resources, value, ttl, token, block, maxHolders, index, ticket, "");
 	}
 
 	/** Create a request for an exclusive lock with a single token and no ticket. */
@@ -67,17 +67,17 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	}
 
 	public LockRequest withTtl(Duration ttl) {
-		return new LockRequest(this.resources, this.value, ttl, this.token, this.block, this.permits, this.index,
+		return new LockRequest(this.resources, this.value, ttl, this.token, this.block, this.maxHolders, this.index,
 				this.ticket, this.previousValue);
 	}
 
 	public LockRequest withResources(List<String> resources) {
-		return new LockRequest(resources, this.value, this.ttl, this.token, this.block, this.permits, this.index,
+		return new LockRequest(resources, this.value, this.ttl, this.token, this.block, this.maxHolders, this.index,
 				this.ticket, this.previousValue);
 	}
 
 	public LockRequest withTokens(long token, int block) {
-		return new LockRequest(this.resources, this.value, this.ttl, token, block, this.permits, this.index,
+		return new LockRequest(this.resources, this.value, this.ttl, token, block, this.maxHolders, this.index,
 				this.ticket);
 	}
 
@@ -86,7 +86,7 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	 * request with the given value.
 	 */
 	public LockRequest swappedFor(String next, Duration ttl) {
-		return new LockRequest(this.resources, next, ttl, this.token, this.block, this.permits, this.index, null,
+		return new LockRequest(this.resources, next, ttl, this.token, this.block, this.maxHolders, this.index, null,
 				this.value);
 	}
 
@@ -96,7 +96,7 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	}
 
 	public boolean isExclusive() {
-		return this.permits == 1;
+		return this.maxHolders == 1;
 	}
 
 	/**

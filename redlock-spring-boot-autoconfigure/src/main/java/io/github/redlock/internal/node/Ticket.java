@@ -15,11 +15,11 @@ import java.time.Duration;
  * @param number the arrival time in microseconds, from 1 to 2^53; unique within a client
  * @param subscriber the client id. The id determines the notification channel and the
  * order of tickets with the same number
- * @param permits the number of permits in the waiter's original request. This number
+ * @param maxHolders the number of permits in the waiter's original request. This number
  * stays the same if the lock is later downgraded
  * @param lifetime how long a node keeps the waiter in the queue if the waiter makes no
  * further attempt
  */
-public record Ticket(long number, String subscriber, int permits, Duration lifetime) {
+public record Ticket(long number, String subscriber, int maxHolders, Duration lifetime) {
 
 }

@@ -31,13 +31,13 @@ import org.jspecify.annotations.Nullable;
  * @param autoExtend whether the lock is extended until it is released
  * @param holdAtLeast how long the nodes keep the lock even if it is released earlier
  * @param maxHold the maximum hold time, or {@code null} for no limit
- * @param permits the maximum number of concurrent holders
+ * @param maxHolders the maximum number of concurrent holders
  * @param asyncRelease whether a release returns without waiting for the nodes, or
  * {@code null} if it does so only after a fenced commit
  */
 public record LockSettings(String label, Duration ttl, @Nullable Duration waitTime, int retryCount, Duration retryDelay,
 		Duration retryJitter, @Nullable Duration failFastAfter, boolean interruptible, double driftFactor,
-		boolean autoExtend, Duration holdAtLeast, @Nullable Duration maxHold, int permits,
+		boolean autoExtend, Duration holdAtLeast, @Nullable Duration maxHold, int maxHolders,
 		@Nullable Boolean asyncRelease) {
 
 	/**
@@ -59,13 +59,14 @@ public record LockSettings(String label, Duration ttl, @Nullable Duration waitTi
 	 */
 	public static LockSettings of(LockOptions requested, LockOptions defaults) {
 		LockOptions options = requested.withDefaults(defaults);
-		int permits = (options.mode().orElse(null) == LockMode.READ) ? LockRequest.SHARED : options.permits().orElse(1);
+		int maxHolders = (options.mode().orElse(null) == LockMode.READ) ? LockRequest.SHARED
+				: options.permits().orElse(1);
 		return new LockSettings(options.label().orElse(""), options.ttl().orElseThrow(),
 				options.waitTime().orElse(null), options.retryCount().orElseThrow(), options.retryDelay().orElseThrow(),
 				options.retryJitter().orElseThrow(), options.failFastAfter().orElse(null),
 				options.interruptible().orElse(true), options.driftFactor().orElseThrow(),
 				requested.autoExtend().orElse(false), options.holdAtLeast().orElseThrow(),
-				options.maxHold().orElse(null), permits, options.asyncRelease().orElse(null));
+				options.maxHold().orElse(null), maxHolders, options.asyncRelease().orElse(null));
 	}
 
 	/**
@@ -100,16 +101,16 @@ public record LockSettings(String label, Duration ttl, @Nullable Duration waitTi
 	/** Return these settings for keys that simply expire after the given time. */
 	public LockSettings expiringAfter(Duration lifetime) {
 		return new LockSettings(this.label, lifetime, this.waitTime, this.retryCount, this.retryDelay, this.retryJitter,
-				this.failFastAfter, this.interruptible, this.driftFactor, false, Duration.ZERO, null, this.permits,
+				this.failFastAfter, this.interruptible, this.driftFactor, false, Duration.ZERO, null, this.maxHolders,
 				null);
 	}
 
 	public boolean isRead() {
-		return this.permits == LockRequest.SHARED;
+		return this.maxHolders == LockRequest.SHARED;
 	}
 
 	public boolean isSemaphore() {
-		return this.permits > 1 && !isRead();
+		return this.maxHolders > 1 && !isRead();
 	}
 
 	/** Return whether the caller may make more than one attempt. */

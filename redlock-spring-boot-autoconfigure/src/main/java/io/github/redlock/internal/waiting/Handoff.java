@@ -48,7 +48,7 @@ public record Handoff(VotingRound votes, Duration ttl, long deadline, LockSettin
 	public static boolean isAllowed(Lease lease, long now) {
 		LockRequest request = lease.request();
 		boolean tokenLeft = !request.isFenced() || lease.token() < request.token();
-		return request.permits() != LockRequest.SHARED && tokenLeft && isWithinLimits(lease, now);
+		return request.maxHolders() != LockRequest.SHARED && tokenLeft && isWithinLimits(lease, now);
 	}
 
 	/** Return whether the lease is young enough, and has had few enough holders. */
@@ -62,8 +62,9 @@ public record Handoff(VotingRound votes, Duration ttl, long deadline, LockSettin
 	 * must use automatic extension. In addition, two thirds of the validity must remain.
 	 */
 	public boolean suits(LockSettings next, long now) {
-		boolean alike = next.permits() == this.settings.permits() && this.settings.autoExtend() && next.autoExtend()
-				&& this.ttl.equals(next.ttl()) && this.settings.driftFactor() == next.driftFactor();
+		boolean alike = next.maxHolders() == this.settings.maxHolders() && this.settings.autoExtend()
+				&& next.autoExtend() && this.ttl.equals(next.ttl())
+				&& this.settings.driftFactor() == next.driftFactor();
 		long validity = Validity.deadline(0, next.ttl(), next.driftFactor());
 		return alike && this.deadline - now > 0 && now - this.votes.lease.confirmedAt() < validity / 3;
 	}

@@ -199,11 +199,11 @@ public final class WaitQueue {
 	 * one of them has accepted the lock.
 	 */
 	public boolean handOff(Handoff handoff) {
-		int permits = handoff.settings().permits();
+		int maxHolders = handoff.settings().maxHolders();
 		List<Waiter> candidates;
 		synchronized (this) {
 			boolean expected = this.leases.containsKey(handoff.votes().lease)
-					&& (this.active.isEmpty() || this.active.iterator().next().settings().permits() == permits);
+					&& (this.active.isEmpty() || this.active.iterator().next().settings().maxHolders() == maxHolders);
 			candidates = Stream
 				.concat(this.inactive.stream().limit(expected ? 1 : 0),
 						this.active.stream().limit(MAX_HANDOFF_CANDIDATES))
@@ -214,11 +214,11 @@ public final class WaitQueue {
 
 	@GuardedBy("this")
 	private boolean canActivate(Waiter waiter) {
-		int permits = waiter.settings().permits();
+		int maxHolders = waiter.settings().maxHolders();
 		boolean awaitsHandoff = !this.leases.isEmpty()
-				&& this.leases.keySet().iterator().next().request().permits() == permits;
-		return this.active.size() + (awaitsHandoff ? this.leases.size() : 0) < permits
-				&& (this.active.isEmpty() || this.active.iterator().next().settings().permits() == permits);
+				&& this.leases.keySet().iterator().next().request().maxHolders() == maxHolders;
+		return this.active.size() + (awaitsHandoff ? this.leases.size() : 0) < maxHolders
+				&& (this.active.isEmpty() || this.active.iterator().next().settings().maxHolders() == maxHolders);
 	}
 
 	@GuardedBy("this")

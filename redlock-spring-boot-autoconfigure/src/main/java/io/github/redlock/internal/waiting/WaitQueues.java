@@ -124,7 +124,7 @@ public final class WaitQueues {
 	/** Route the notifications for a ticket to a waiter. */
 	Ticket register(long number, Waiter waiter, Duration lifetime) {
 		this.registered.put(number, waiter);
-		return new Ticket(number, this.clientId, waiter.settings().permits(), lifetime);
+		return new Ticket(number, this.clientId, waiter.settings().maxHolders(), lifetime);
 	}
 
 	void unregister(long number) {

@@ -100,7 +100,7 @@ public final class VoteCall extends ScriptCall {
 	 */
 	@Nullable String receiptKey(String invocation) {
 		// While other readers use the lease, a reader sends EXTEND instead of RELEASE.
-		boolean awaited = (this.command == LockCommand.EXTEND) ? this.request.permits() == LockRequest.SHARED
+		boolean awaited = (this.command == LockCommand.EXTEND) ? this.request.maxHolders() == LockRequest.SHARED
 				: isRelease() && this.command != LockCommand.ROLLBACK;
 		if (!awaited) {
 			return null;
@@ -136,10 +136,10 @@ public final class VoteCall extends ScriptCall {
 				: usesFencingCounters() ? 3 : 2;
 		long ttl = deletes ? 0 : request.ttl().toMillis();
 		long lifetime = (ticket != null && waits) ? ticket.lifetime().toMillis() : 0;
-		String waiterSuffix = (ticket != null) ? ":" + ticket.permits() + ':' + this.keys.channel(ticket.subscriber())
-				: "";
+		String waiterSuffix = (ticket != null)
+				? ":" + ticket.maxHolders() + ':' + this.keys.channel(ticket.subscriber()) : "";
 		return (isRelease() ? LockCommand.RELEASE : this.command).name() + ' ' + resources + ' ' + keyCount + ' ' + ttl
-				+ ' ' + request.permits() + ' ' + request.index() + ' ' + request.block() + ' ' + lifetime + ' '
+				+ ' ' + request.maxHolders() + ' ' + request.index() + ' ' + request.block() + ' ' + lifetime + ' '
 				+ waiterSuffix;
 	}
 
