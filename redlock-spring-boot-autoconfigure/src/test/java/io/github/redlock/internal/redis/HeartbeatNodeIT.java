@@ -22,6 +22,8 @@ import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,6 +57,18 @@ class HeartbeatNodeIT {
 		assertThat(beat("id1", "a", LIFETIME, "")).hasSize(13);
 		beat("wide", "a,b", Duration.ZERO, "");
 		assertThat(beat("id1", "a", LIFETIME, "")).hasSize(1);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "a,b,d", "x,y,z", "a,b", "c", "z,a,b,c", "aa,b,c" })
+	void omitsRecordsOfSeveralNodesOnlyIfMarkerIsCurrentAndAllListsAreEqual(String other) {
+		IntStream.range(0, 12).forEach((i) -> beat("id" + i, "a,b,c", LIFETIME, "a,b,c"));
+		assertThat(beat("id1", "a,b,c", LIFETIME, "")).singleElement().asString().contains("|id1|");
+		assertThat(beat("id1", "a,b,c", LIFETIME, "-")).hasSize(12);
+		assertThat(beat("other", other, LIFETIME, "a,b,c")).hasSize(12);
+		assertThat(beat("id1", "a,b,c", LIFETIME, "")).hasSize(13);
+		beat("other", other, Duration.ZERO, "");
+		assertThat(beat("id1", "a,b,c", LIFETIME, "")).hasSize(1);
 	}
 
 	@Test

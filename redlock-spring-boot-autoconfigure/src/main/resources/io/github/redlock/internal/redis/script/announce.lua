@@ -9,7 +9,7 @@
 -- ARGV: the instance ID, the new record, the lifetime of the record in milliseconds (0 deletes the record), and the new
 --       marker (an empty string keeps the current marker)
 -- Reply: the marker, followed by "<age in ms>|<instance ID>|<record>" for each record as it was before this call. The
---        records of other instances are omitted if the marker is current and no instance lists a second node.
+--        records of other instances are omitted if the marker is current and no instance can be in conflict with the caller.
 local records, marker = KEYS[1], KEYS[2]
 local id, record, lifetime, newMarker = ARGV[1], ARGV[2], tonumber(ARGV[3]), ARGV[4]
 if newMarker ~= '' then
@@ -30,10 +30,25 @@ for _, member in ipairs(redis.call('ZRANGEBYSCORE', records, '-inf', now)) do
 	redis.call('ZREM', records, member)
 end
 
--- A record ends with the comma-separated node list of its instance. Instances that list only this server cannot be in
--- conflict, and need each other's records only to update the marker.
-local members = redis.call('ZRANGE', records, 0, -1)
-local omitOthers = string.match(record, '|([^|,]+)$') == reply[1] and not string.find(table.concat(members), ',', 1, true)
+-- A record ends with the comma-separated node list of its instance. Instances that have the same list, or that list only
+-- this server, cannot be in conflict. They need each other's records only to update the marker. Every call still reads
+-- all records, so the total time in this script grows with the square of the number of instances.
+local members, list = redis.call('ZRANGE', records, 0, -1), string.match(record, '|([^|]+)$')
+
+local function allAgree()
+	if not string.find(list, ',', 1, true) then
+		return not string.find(table.concat(members), ',', 1, true)
+	end
+	local sub, ending = string.sub, '|' .. list
+	for i = 1, #members do
+		if sub(members[i], -#ending) ~= ending then
+			return false
+		end
+	end
+	return true
+end
+
+local omitOthers = list == reply[1] and allAgree()
 local find, ownField = string.find, '|' .. id .. '|'
 for i = 1, #members do
 	local member = members[i]
