@@ -127,7 +127,7 @@ final class Benchmarks {
 			};
 			case "startup" -> () -> StartupTime.run(this.report);
 			default -> throw new IllegalArgumentException("Unknown scenario '" + name
-					+ "' in 'benchmarks.only'. Use the names in docs/design/performance.md");
+					+ "' in 'benchmarks.only'. Use the names in verification/benchmarks/README.md");
 		};
 	}
 
