@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs the example of the lock inspection guide. */
-class InspectingLocksGuideTests {
+/** Runs the example of the monitoring page. */
+class MonitoringPageTests {
 
 	@Test
 	void findsHeldLock() {
