@@ -23,7 +23,6 @@ import javax.tools.ToolProvider;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.LiteralTree;
 import com.sun.source.tree.MethodInvocationTree;
-import com.sun.source.tree.NewClassTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
@@ -39,7 +38,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class TroubleshootingPageTests {
 
 	/** The calls that log a warning or an error. */
-	private static final Pattern REPORTS = Pattern.compile("logger\\.(warn|error)");
+	private static final Pattern REPORTS = Pattern.compile("logger\\.(warn|error|atLevel\\(.*(WARN|ERROR).*\\)\\.log)");
 
 	/** The methods that pass their text on to one of those calls. */
 	private static final Pattern HELPERS = Pattern.compile("(.*\\.)?(warn|warnings\\.add|lose|endAsLost)");
@@ -135,12 +134,6 @@ class TroubleshootingPageTests {
 		public Void visitMethodInvocation(MethodInvocationTree call, String className) {
 			check(call.getMethodSelect().toString(), call.getArguments(), className);
 			return super.visitMethodInvocation(call, className);
-		}
-
-		@Override
-		public Void visitNewClass(NewClassTree call, String className) {
-			check(call.getIdentifier().toString(), call.getArguments(), className);
-			return super.visitNewClass(call, className);
 		}
 
 		private void check(String target, List<? extends Tree> arguments, String className) {
