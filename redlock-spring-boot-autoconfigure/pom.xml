@@ -367,6 +367,7 @@
 									<exclude>io.github.redlock.autoconfigure.RedlockProperties$*</exclude>
 									<!-- Only the JSON is API. -->
 									<exclude>io.github.redlock.actuate.RedlockEndpoint*</exclude>
+									<exclude>io.github.redlock.actuate.RedlockHealth</exclude>
 									<!-- Diagnostic -->
 									<exclude>io.github.redlock.LockAttempt</exclude>
 									<exclude>io.github.redlock.NodeResult</exclude>

@@ -21,6 +21,8 @@ import io.github.redlock.internal.client.Proxies;
 
 /**
  * The health of a node set, independent of the Spring Boot version.
+ * <p>
+ * Only the health details are API. This class can change in a minor release.
  *
  * @param up whether a quorum of nodes is available
  * @param details the health details: {@code state}, {@code availableNodes},

@@ -38,7 +38,8 @@ public interface RedlockConnectionDetails extends ConnectionDetails {
 	List<Node> getNodes();
 
 	/**
-	 * The connection settings of one node.
+	 * The connection settings of one node. A minor release can add components, but keeps
+	 * the existing constructors. Do not use this record in record patterns.
 	 *
 	 * @param name the unique name of the node in logs, events and metrics
 	 * @param host the host name or IP address
