@@ -5,10 +5,14 @@
 
 package io.github.redlock.docs;
 
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockLostException;
@@ -27,6 +31,7 @@ import reactor.core.publisher.Mono;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+import org.springframework.util.ObjectUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -52,6 +57,32 @@ class AnnotationGuideTests {
 		this.recorder.resources.clear();
 		this.recorder.afterCharge = () -> {
 		};
+	}
+
+	@Test
+	void listsEveryAttributeWithItsDefault() {
+		Map<String, String> defaults = new HashMap<>();
+		Document.of("docs/guide/annotation.md")
+			.lines()
+			.stream()
+			.dropWhile((line) -> !line.equals("## Attributes"))
+			.takeWhile((line) -> !line.equals("## Keys"))
+			.filter((line) -> line.startsWith("| `"))
+			.map((line) -> line.split("\\|"))
+			.forEach((cells) -> Stream.of(cells[1].split(","))
+				.forEach((name) -> defaults.put(name.replace("`", "").strip(), cells[3].strip())));
+		List<Method> attributes = List.of(DistributedLock.class.getDeclaredMethods());
+		assertThat(defaults).containsOnlyKeys(attributes.stream().map(Method::getName).toList());
+		assertThat(attributes).allSatisfy((attribute) -> {
+			Object value = attribute.getDefaultValue();
+			if (!ObjectUtils.isEmpty(value) && !value.equals(DistributedLock.UNSET)) {
+				assertThat(defaults.get(attribute.getName())).as(attribute.getName()).startsWith("`" + value + "`");
+			}
+		});
+		try (InMemoryLocks locks = InMemoryLocks.create()) {
+			long ttl = locks.getRedlock().defaultOptions().ttl().orElseThrow().toSeconds();
+			assertThat(defaults.get("ttl")).endsWith("(" + ttl + "s)");
+		}
 	}
 
 	@Test
