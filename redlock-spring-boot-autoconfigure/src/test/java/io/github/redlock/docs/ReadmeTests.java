@@ -1,0 +1,60 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.docs;
+
+import java.util.Collection;
+import java.util.List;
+
+import io.github.redlock.CurrentLock;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.test.AutoConfigureRedlock;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs the examples of the README. */
+@SpringJUnitConfig(ReadmeTests.Payments.class)
+@AutoConfigureRedlock
+class ReadmeTests {
+
+	@Test
+	void annotationAndBeanLockSameResource(@Autowired Payments payments) {
+		Order order = new Order(42);
+		assertThat(List.of(payments.pay(order), payments.payDirectly(order)))
+			.containsOnly(new Receipt(List.of("order:42")));
+	}
+
+	record Order(long id) {
+	}
+
+	record Receipt(Collection<String> lockedResources) {
+	}
+
+	static class Payments {
+
+		@Autowired
+		private Redlock redlock;
+
+		public Receipt payDirectly(Order order) {
+			return this.redlock.using("order:" + order.id(), (lock) -> charge(order));
+		}
+
+		@DistributedLock(key = "'order:' + #order.id", ttl = 10_000)
+		public Receipt pay(Order order) {
+			return charge(order);
+		}
+
+		private Receipt charge(Order order) {
+			return new Receipt(CurrentLock.get().resources());
+		}
+
+	}
+
+}
