@@ -11,6 +11,7 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.RedlockException;
 import io.github.redlock.sample.demo.DemoRepository.Allocation;
 import io.github.redlock.sample.demo.DemoRepository.Sale;
+import io.github.redlock.sample.demo.EventLog.Level;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,9 +37,12 @@ class BuyerSimulator {
 
 	private final DemoExecutor executor;
 
-	BuyerSimulator(DemoTicketService tickets, DemoExecutor executor) {
+	private final EventLog log;
+
+	BuyerSimulator(DemoTicketService tickets, DemoExecutor executor, EventLog log) {
 		this.tickets = tickets;
 		this.executor = executor;
+		this.log = log;
 	}
 
 	/**
@@ -83,6 +87,9 @@ class BuyerSimulator {
 		}
 		catch (LockLostException ex) {
 			logger.info("Buyer {} lost the lock: {}", buyer, ex.getMessage());
+			this.log.add(paused ? Level.INFO : Level.WARNING,
+					"Buyer " + buyer + (paused ? " paused on purpose until its lock had expired" : " lost the lock")
+							+ (ex.isRolledBack() ? "; its write was rejected" : ""));
 			if (ex.isRolledBack()) {
 				counters.recordRejected();
 			}

@@ -28,7 +28,8 @@ import org.springframework.stereotype.Component;
 
 /**
  * Collects lock events and demo messages for the event log on the demo page. Acquire and
- * release events for individual ticket purchases are omitted.
+ * release events for individual ticket purchases are omitted, and {@link BuyerSimulator}
+ * reports their lost locks.
  * <p>
  * This class is thread-safe and does not block callers. Entries are buffered until
  * {@link #flush} writes them to the database.
@@ -110,7 +111,9 @@ class EventLog {
 
 	@EventListener
 	void on(LockLostEvent event) {
-		add(Level.WARNING, "Lost " + text(event.resources()) + ", token " + event.fencingToken().orElse(0));
+		if (!isTicketPurchase(event.resources())) {
+			add(Level.WARNING, "Lost " + text(event.resources()) + ", token " + event.fencingToken().orElse(0));
+		}
 	}
 
 	@EventListener

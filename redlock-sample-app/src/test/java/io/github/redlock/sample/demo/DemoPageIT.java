@@ -147,6 +147,8 @@ class DemoPageIT {
 		assertThat(statistic("Failed purchases", 1)).isEqualTo("0");
 		assertThat(Integer.parseInt(statistic("Stale writes rejected", 1))).isPositive();
 		assertThat(Double.parseDouble(statistic("Tickets per second", 1))).isPositive();
+		waitFor(this.page, containsText("#log", "paused on purpose until its lock had expired"));
+		assertThat(this.page.text("#log")).doesNotContain("Lost show:gala");
 		assertThat(shops.second().getBean(ShowRepository.class).find(SaleScenario.SHOW).isConsistent()).isTrue();
 		assertThat(this.page.evaluate("document.getElementById('chart').getAttribute('aria-label')").asString())
 			.contains("With the lock: 100 tickets for 100 seats");
