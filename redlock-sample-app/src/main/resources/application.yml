@@ -20,6 +20,9 @@ redlock:
     jdbc:
       enabled: true
       initialize-schema: always
+  locks:
+    # Buyers wait for a minute, but not through an outage.
+    show.fail-fast-after: 5s
   retry:
     delay: 20ms
     jitter: 20ms

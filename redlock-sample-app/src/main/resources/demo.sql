@@ -25,6 +25,7 @@ CREATE TABLE demo_allocation (
 	sold_out INT DEFAULT 0 NOT NULL,
 	rejected INT DEFAULT 0 NOT NULL,
 	failed INT DEFAULT 0 NOT NULL,
+	no_quorum INT DEFAULT 0 NOT NULL,
 	finished BOOLEAN DEFAULT FALSE NOT NULL,
 	PRIMARY KEY (sale, instance)
 );

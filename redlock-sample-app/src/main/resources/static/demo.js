@@ -209,7 +209,8 @@ function renderSale() {
 
 function renderResult(sale) {
 	const result = byId("result");
-	result.className = "result" + (!sale || sale.running ? "" : sale.oversold > 0 ? " bad" : " good");
+	result.className = "result"
+		+ (!sale || sale.running ? "" : sale.oversold > 0 ? " bad" : sale.failed > 0 ? " warning" : " good");
 	if (!sale) {
 		setText(result, "No sale has been run yet.");
 	}
@@ -218,6 +219,10 @@ function renderResult(sale) {
 	}
 	else if (sale.oversold > 0) {
 		setText(result, sale.sold + " tickets sold for " + sale.capacity + " seats: " + sale.oversold + " oversold.");
+	}
+	else if (sale.noQuorum > 0) {
+		setText(result, sale.sold + " of " + sale.capacity + " seats sold. Nothing was oversold, but " + sale.noQuorum
+			+ " purchases failed for lack of a quorum.");
 	}
 	else {
 		setText(result, sale.sold + " of " + sale.capacity + " seats sold with no overselling.");

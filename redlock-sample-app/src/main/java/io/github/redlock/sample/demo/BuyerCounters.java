@@ -20,6 +20,8 @@ final class BuyerCounters {
 
 	private final AtomicInteger failed = new AtomicInteger();
 
+	private final AtomicInteger noQuorum = new AtomicInteger();
+
 	void recordSoldOut() {
 		this.soldOut.incrementAndGet();
 	}
@@ -32,8 +34,14 @@ final class BuyerCounters {
 		this.failed.incrementAndGet();
 	}
 
+	void recordNoQuorum() {
+		recordFailed();
+		this.noQuorum.incrementAndGet();
+	}
+
 	Allocation toAllocation(String instance, int buyers, boolean finished) {
-		return new Allocation(instance, buyers, this.soldOut.get(), this.rejected.get(), this.failed.get(), finished);
+		return new Allocation(instance, buyers, this.soldOut.get(), this.rejected.get(), this.failed.get(),
+				this.noQuorum.get(), finished);
 	}
 
 }

@@ -8,6 +8,7 @@ package io.github.redlock.sample.demo;
 import java.util.concurrent.CountDownLatch;
 
 import io.github.redlock.LockLostException;
+import io.github.redlock.NoQuorumException;
 import io.github.redlock.RedlockException;
 import io.github.redlock.sample.demo.DemoRepository.Allocation;
 import io.github.redlock.sample.demo.DemoRepository.Sale;
@@ -96,6 +97,9 @@ class BuyerSimulator {
 			else {
 				counters.recordFailed();
 			}
+		}
+		catch (NoQuorumException ex) {
+			counters.recordNoQuorum();
 		}
 		catch (RedlockException | DataAccessException | TransactionException ex) {
 			logger.info("Purchase by buyer {} failed: {}", buyer, ex.getMessage());

@@ -121,22 +121,23 @@ class DemoRepository {
 	}
 
 	List<Allocation> findAllocations(long sale) {
-		return this.jdbc
-			.sql("SELECT instance, buyers, sold_out, rejected, failed, finished FROM demo_allocation WHERE sale = :sale"
-					+ " ORDER BY instance")
+		return this.jdbc.sql(
+				"SELECT instance, buyers, sold_out, rejected, failed, no_quorum, finished FROM demo_allocation WHERE sale = :sale"
+						+ " ORDER BY instance")
 			.param("sale", sale)
 			.query(DataClassRowMapper.newInstance(Allocation.class))
 			.list();
 	}
 
 	void updateAllocation(long sale, Allocation allocation) {
-		this.jdbc
-			.sql("""
-					UPDATE demo_allocation SET sold_out = :soldOut, rejected = :rejected, failed = :failed, finished = :finished
-					WHERE sale = :sale AND instance = :instance""")
+		this.jdbc.sql("""
+				UPDATE demo_allocation SET sold_out = :soldOut, rejected = :rejected, failed = :failed,
+				no_quorum = :noQuorum, finished = :finished
+				WHERE sale = :sale AND instance = :instance""")
 			.param("soldOut", allocation.soldOut())
 			.param("rejected", allocation.rejected())
 			.param("failed", allocation.failed())
+			.param("noQuorum", allocation.noQuorum())
 			.param("finished", allocation.finished())
 			.param("sale", sale)
 			.param("instance", allocation.instance())
@@ -181,9 +182,11 @@ class DemoRepository {
 	 * @param soldOut the number of buyers that found the show sold out
 	 * @param rejected the number of writes rejected because the lock was lost
 	 * @param failed the number of purchases that failed with a lock or database error
+	 * @param noQuorum how many of those failed for lack of a quorum
 	 * @param finished whether all buyers have finished
 	 */
-	record Allocation(String instance, int buyers, int soldOut, int rejected, int failed, boolean finished) {
+	record Allocation(String instance, int buyers, int soldOut, int rejected, int failed, int noQuorum,
+			boolean finished) {
 	}
 
 }

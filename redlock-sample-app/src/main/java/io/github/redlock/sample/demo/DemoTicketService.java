@@ -35,6 +35,7 @@ class DemoTicketService {
 	private static final int POLL_MILLIS = 20;
 
 	private static final LockOptions NO_RENEWAL = LockOptions.builder()
+		.label("show")
 		.ttl(SHORT_TTL)
 		.waitTime(Duration.ofSeconds(60))
 		.autoExtend(false)

@@ -138,7 +138,8 @@ class SaleMonitor {
 					show.sold(), Math.max(0, show.sold() - show.capacity()),
 					allocations.stream().mapToInt(Allocation::soldOut).sum(),
 					allocations.stream().mapToInt(Allocation::rejected).sum(),
-					allocations.stream().mapToInt(Allocation::failed).sum(), elapsed, List.copyOf(this.points));
+					allocations.stream().mapToInt(Allocation::failed).sum(),
+					allocations.stream().mapToInt(Allocation::noQuorum).sum(), elapsed, List.copyOf(this.points));
 		}
 
 	}

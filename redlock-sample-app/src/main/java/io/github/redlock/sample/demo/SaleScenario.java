@@ -94,7 +94,7 @@ class SaleScenario {
 		List<Allocation> allocations = new ArrayList<>();
 		for (int i = 0; i < instances.size(); i++) {
 			int count = buyers * (i + 1) / instances.size() - buyers * i / instances.size();
-			allocations.add(new Allocation(instances.get(i), count, 0, 0, 0, false));
+			allocations.add(new Allocation(instances.get(i), count, 0, 0, 0, 0, false));
 		}
 		return allocations;
 	}
@@ -111,9 +111,11 @@ class SaleScenario {
 			}
 			Show show = this.shows.find(SHOW);
 			int oversold = show.sold() - show.capacity();
-			this.log.add((oversold > 0) ? Level.ERROR : Level.SUCCESS,
+			int noQuorum = this.repository.findAllocations(sale).stream().mapToInt(Allocation::noQuorum).sum();
+			this.log.add((oversold > 0) ? Level.ERROR : (noQuorum > 0) ? Level.WARNING : Level.SUCCESS,
 					"Sale " + sale + " finished: " + show.sold() + " tickets sold for " + show.capacity() + " seats"
-							+ ((oversold > 0) ? ", " + oversold + " oversold" : ""));
+							+ ((oversold > 0) ? ", " + oversold + " oversold" : "")
+							+ ((noQuorum > 0) ? ", " + noQuorum + " purchases failed for lack of a quorum" : ""));
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();

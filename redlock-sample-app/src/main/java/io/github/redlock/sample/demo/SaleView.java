@@ -21,9 +21,11 @@ import java.util.List;
  * @param soldOut the number of buyers that found the show sold out
  * @param rejected the number of writes rejected because the lock was lost
  * @param failed the number of purchases that failed with a lock or database error
+ * @param noQuorum how many of those failed for lack of a quorum
  * @param elapsedMillis the duration of the sale so far
  * @param points the chart data as pairs of elapsed milliseconds and tickets sold
  */
 record SaleView(long id, boolean locked, boolean running, int buyers, int capacity, int available, int sold,
-		int oversold, int soldOut, int rejected, int failed, long elapsedMillis, List<List<Long>> points) {
+		int oversold, int soldOut, int rejected, int failed, int noQuorum, long elapsedMillis,
+		List<List<Long>> points) {
 }

@@ -155,6 +155,18 @@ class DemoPageIT {
 	}
 
 	@Test
+	void saleEndsWithWarningWhenQuorumIsLost() {
+		this.page.click("#sale-locked");
+		waitFor(this.page, containsText("#result", "Selling with the lock"));
+		server(0).kill();
+		server(1).kill();
+		// The buyers' own wait time would end the sale after a minute.
+		await().atMost(TIMEOUT.dividedBy(2))
+			.until(() -> this.page.isTrue(containsText("#result", "purchases failed for lack of a quorum.")));
+		assertThat(this.page.text("#result.warning")).contains("Nothing was oversold");
+	}
+
+	@Test
 	void saleWithoutLockOversells() {
 		this.page.click("#sale-unlocked");
 		waitFor(this.page, containsText("#result", "oversold"));
