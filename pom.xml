@@ -41,6 +41,8 @@
 
 	<properties>
 		<!-- The automatic module name of the jar. -->
+		<!-- Tests provoke warnings, so their output goes to target/*-reports. -->
+		<maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 		<redlock.module>io.github.redlock</redlock.module>
 		<maven.compiler.release>17</maven.compiler.release>
 		<project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
