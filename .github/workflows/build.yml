@@ -23,6 +23,8 @@ jobs:
       fail-fast: false
       matrix:
         java: [17, 21, 25]
+    env:
+      ALL_CHECKS: ${{ matrix.java == 17 && github.event_name != 'pull_request' }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -33,18 +35,19 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - name: Install micromamba
-        if: matrix.java == 17
+        if: env.ALL_CHECKS == 'true'
         run: |
           "$CONDA/bin/conda" create --quiet --yes --prefix "$RUNNER_TEMP/mamba" --override-channels \
             --channel conda-forge micromamba
           sudo ln -s "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin/micromamba
-      - if: matrix.java == 17
+      - if: env.ALL_CHECKS == 'true'
         run: bash .ci/run
-      - if: matrix.java != 17
+      - if: env.ALL_CHECKS != 'true'
         run: ./mvnw -ntp verify
 
   compatibility:
     name: Spring Boot ${{ matrix.boot }}
+    if: github.event_name != 'pull_request'
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
