@@ -168,6 +168,35 @@ public final class FencingTable {
 		this.jdbc.execute("COMMIT");
 	}
 
+	/** Run statements whose failure must leave the current transaction usable. */
+	void withoutAborting(Runnable statements) {
+		if (!this.dialect.abortsAfterError()) {
+			statements.run();
+			return;
+		}
+		this.jdbc.execute("SAVEPOINT redlock_fence");
+		try {
+			statements.run();
+		}
+		catch (DataAccessException ex) {
+			useSavepoint("ROLLBACK TO");
+			throw ex;
+		}
+		finally {
+			useSavepoint("RELEASE");
+		}
+	}
+
+	private void useSavepoint(String command) {
+		try {
+			this.jdbc.execute(command + " SAVEPOINT redlock_fence");
+		}
+		catch (DataAccessException ex) {
+			// With cleanupSavepoints, the driver has released it along with its own
+			// savepoint, which serves the same purpose. Any other cause fails the commit.
+		}
+	}
+
 	/** Return the connection of the current transaction. */
 	Connection currentConnection() {
 		return ((ConnectionHolder) Objects

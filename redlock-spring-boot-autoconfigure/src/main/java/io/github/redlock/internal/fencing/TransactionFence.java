@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,6 +48,11 @@ public final class TransactionFence {
 	public static final String STALE_SNAPSHOT_FIX = "To avoid this failure, acquire the lock before the transaction begins, or use"
 			+ " READ COMMITTED isolation (see docs/guide/fencing.md)";
 
+	/**
+	 * Limits the memory of a transaction that runs an inner one for each of many rows.
+	 */
+	private static final int MAX_INNER_KEYS = 10_000;
+
 	private static final Logger logger = LoggerFactory.getLogger(TransactionFence.class);
 
 	/** The open transaction of each lock's holder, as opposed to those of its workers. */
@@ -80,11 +86,17 @@ public final class TransactionFence {
 	/** The keys of the rows that this transaction has committed. */
 	private Set<String> committedKeys = Set.of();
 
-	/** The locks whose rows an inner transaction may have changed since the snapshot. */
-	private final Set<DefaultLockHandle> storedByInner = new HashSet<>();
+	/** The locks that were acquired while this transaction was suspended. */
+	private final Set<DefaultLockHandle> adopted = new HashSet<>();
 
-	/** Whether an inner transaction has committed under a fenced lock. */
-	private boolean innerCommit;
+	/** The keys of the rows that inner transactions have committed, oldest first. */
+	private final Set<String> innerKeys = new LinkedHashSet<>();
+
+	/**
+	 * The keys of adopted locks whose rows an inner transaction had committed. Such a row
+	 * is newer than the snapshot even if no other holder has committed.
+	 */
+	private final Set<String> storedByHelper = new HashSet<>();
 
 	private boolean mayEndEarly;
 
@@ -148,15 +160,38 @@ public final class TransactionFence {
 		}
 	}
 
+	/** Record scopes that were entered while this transaction was suspended. */
+	public void adopt(List<LockScope> scopes) {
+		scopes.stream()
+			.filter((scope) -> scope.claim().isFenced())
+			.flatMap((scope) -> scope.locks().stream())
+			.forEach((lock) -> {
+				this.adopted.add(lock);
+				keys(lock).stream().filter(this.innerKeys::contains).forEach(this.storedByHelper::add);
+			});
+	}
+
 	/**
-	 * Record scopes that were entered while this transaction was suspended. If an inner
-	 * transaction has committed, a row that is newer than the snapshot does not prove
-	 * that another holder has committed. The snapshot is then not checked for these
-	 * scopes.
+	 * Return whether the database has not let this transaction store an adopted token.
 	 */
-	public void acquiredDuringSuspension(List<LockScope> scopes) {
-		if (this.innerCommit) {
-			scopes.forEach((scope) -> this.storedByInner.addAll(scope.locks()));
+	public boolean cannotStore(LockScope scope) {
+		return this.failure == null && this.database != null && scope.handle().isValid()
+				&& scope.locks()
+					.stream()
+					.flatMap((lock) -> keys(lock).stream())
+					.anyMatch((key) -> this.storedByHelper.contains(key) && !this.rows.containsKey(key)
+							&& !this.outerRows.containsKey(key));
+	}
+
+	/**
+	 * Fail if adopting the lock has revealed a stale snapshot in an outer transaction. A
+	 * retry of that transaction would otherwise repeat what this one commits.
+	 */
+	private void rejectIfOuterSnapshotIsStale(DefaultLockHandle lock) {
+		for (TransactionFence each = this.outer; each != null; each = each.outer) {
+			if (each.failure instanceof OptimisticLockingFailureException && each.adopted.contains(lock)) {
+				throw staleSnapshot(lock, null);
+			}
 		}
 	}
 
@@ -206,12 +241,12 @@ public final class TransactionFence {
 		// Lock the rows in a fixed order, so that transactions cannot deadlock on them.
 		SortedMap<String, DefaultLockHandle> missing = new TreeMap<>();
 		for (DefaultLockHandle lock : locks) {
-			if (this.storedByInner.contains(lock)
-					&& table.rejectsChangedRows(database.isolation(this.declaredIsolation))) {
-				// The update would fail, but so does an update of stale application data.
-				continue;
-			}
+			rejectIfOuterSnapshotIsStale(lock);
 			for (String key : keys(lock)) {
+				if (this.storedByHelper.contains(key)
+						&& table.rejectsChangedRows(database.isolation(this.declaredIsolation))) {
+					continue;
+				}
 				if (!this.rows.containsKey(key) && !relyOnOuterRow(table, key)) {
 					missing.put(key, lock);
 				}
@@ -226,7 +261,16 @@ public final class TransactionFence {
 		boolean checkSnapshot = late && !missing.isEmpty() && table.dialect().hidesStaleSnapshots() && (table
 			.inheritsSnapshots()
 				|| database.isolation(this.declaredIsolation) == TransactionDefinition.ISOLATION_REPEATABLE_READ);
-		missing.forEach((key, lock) -> lockRow(table, key, lock, checkSnapshot && !this.storedByInner.contains(lock)));
+		missing.forEach((key, lock) -> {
+			if (this.adopted.contains(lock)) {
+				// The application continues, and learns of a failure at the commit.
+				table.withoutAborting(
+						() -> lockRow(table, key, lock, checkSnapshot && !this.storedByHelper.contains(key)));
+			}
+			else {
+				lockRow(table, key, lock, checkSnapshot);
+			}
+		});
 		this.mayEndEarly |= table.dialect().endsTransactionsImplicitly();
 	}
 
@@ -390,10 +434,18 @@ public final class TransactionFence {
 			this.committedKeys = Set.copyOf(this.rows.keySet());
 			this.lentRows.keySet().removeAll(this.committedKeys);
 			for (TransactionFence each = this.outer; each != null; each = each.outer) {
-				each.innerCommit = true;
+				each.recordInnerCommit(this.committedKeys);
 			}
 		}
 		unlockRows();
+	}
+
+	private void recordInnerCommit(Set<String> keys) {
+		this.innerKeys.removeAll(keys);
+		this.innerKeys.addAll(keys);
+		while (this.innerKeys.size() > MAX_INNER_KEYS) {
+			this.innerKeys.remove(this.innerKeys.iterator().next());
+		}
 	}
 
 	private void unlockRows() {

@@ -171,7 +171,7 @@ public final class ThreadScopes {
 		if (scope == null || scope.handle().isValid()) {
 			return scope != null;
 		}
-		scope.claim().context().transactions().exiting();
+		scope.claim().context().transactions().exiting(scope);
 		ExpiredLocks.ofCurrentThread().endIfLost(scope, resource, this::unbind);
 		return false;
 	}
@@ -230,7 +230,7 @@ public final class ThreadScopes {
 	 * @return the exception for a lost lock or an unconfirmed release, if any
 	 */
 	private @Nullable RedlockException exit(LockScope scope) {
-		scope.claim().context().transactions().exiting();
+		scope.claim().context().transactions().exiting(scope);
 		unbind(scope);
 		return scope.exit();
 	}

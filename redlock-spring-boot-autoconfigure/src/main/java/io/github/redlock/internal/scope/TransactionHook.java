@@ -24,7 +24,7 @@ public interface TransactionHook {
 	 * Called before a {@code Lock} is unlocked, so that a transaction that began after
 	 * the call to {@code lock()} can retain its scope.
 	 */
-	void exiting();
+	void exiting(LockScope scope);
 
 	/**
 	 * Called before {@code unlock()} reports a loss, so that a transaction that depends

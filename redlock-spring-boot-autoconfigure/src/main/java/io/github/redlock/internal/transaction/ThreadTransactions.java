@@ -40,8 +40,9 @@ public final class ThreadTransactions implements TransactionHook {
 	}
 
 	@Override
-	public void exiting() {
+	public void exiting(LockScope scope) {
 		GuardedTransaction.current();
+		GuardedTransaction.keepIfDeferred(scope);
 	}
 
 	@Override

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
@@ -76,10 +77,12 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -636,7 +639,7 @@ class FencingTableIT {
 			TransactionTemplate outer = transaction(TransactionDefinition.PROPAGATION_REQUIRED, isolation.value());
 			outer.setName("caller at " + isolation + snapshotIsolation);
 			sellAsRival();
-			assertThat(LogCapture.during(() -> outer.executeWithoutResult((status) -> {
+			List<String> warnings = LogCapture.during(() -> outer.executeWithoutResult((status) -> {
 				if (snapshotIsolation) {
 					jdbc.execute("SET innodb_snapshot_isolation = ON");
 				}
@@ -652,25 +655,75 @@ class FencingTableIT {
 				if (snapshotIsolation) {
 					jdbc.execute("SET innodb_snapshot_isolation = DEFAULT");
 				}
-			}))).anyMatch((warning) -> warning.contains("inside a running transaction (" + outer.getName()));
+			}));
+			assertThat(warnings)
+				.anyMatch((warning) -> warning.contains("inside a running transaction (" + outer.getName()));
+			boolean unfenced = isolation == Isolation.REPEATABLE_READ
+					&& (snapshotIsolation || !this.database.url().matches("jdbc:(mysql|mariadb):.*"));
+			assertThat(warnings).filteredOn((warning) -> warning.contains("resumed transaction is not fenced"))
+				.hasSize(unfenced ? 1 : 0);
 			assertThat(audit()).containsExactly("sold");
 			assertThat(sold()).isEqualTo(2);
 		}
 
-		@Test
-		void rejectsSnapshotThatPredatesLockAcquiredWithoutTransaction() {
+		@ParameterizedTest
+		@EnumSource(names = { "REQUIRED", "REQUIRES_NEW" })
+		void rejectsSnapshotThatPredatesLockAcquiredWithoutTransaction(Propagation work) {
+			JdbcTemplate jdbc = this.context.getBean(JdbcTemplate.class);
 			Lock lock = this.redlock.getLock("item");
 			sellAsRival();
 			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(
 					() -> transaction(TransactionDefinition.PROPAGATION_REQUIRED, Isolation.REPEATABLE_READ.value())
 						.executeWithoutResult((outer) -> {
 							stock().read();
-							this.context.getBean(JdbcTemplate.class).queryForList("SELECT * FROM redlock_fence");
+							jdbc.queryForList("SELECT * FROM redlock_fence");
 							inBackground(this::sellAsRival).join();
-							transaction(Propagation.NOT_SUPPORTED.value(), -1)
-								.executeWithoutResult((status) -> lock.lock());
-							lock.unlock();
+							transaction(Propagation.NOT_SUPPORTED.value(), -1).executeWithoutResult((status) -> {
+								// A commit under another lock does not excuse this row.
+								this.redlock.run("unrelated", (unrelated) -> stock().transaction(stock()::read));
+								lock.lock();
+							});
+							try {
+								transaction(work.value(), -1)
+									.executeWithoutResult((status) -> jdbc.update("INSERT INTO audit VALUES ('sold')"));
+							}
+							finally {
+								lock.unlock();
+							}
 						}));
+			assertThat(audit()).isEmpty();
+		}
+
+		@ParameterizedTest
+		@ValueSource(booleans = { false, true })
+		void leaseOfHelperMayExpireUnlessTransactionHasUnlockedIt(boolean unlocks) {
+			DistributedReentrantLock lock = this.redlock.getLock("marker",
+					LockOptions.builder().fenced(false).maxHold(Duration.ofMillis(1500)).build());
+			Throwable failure = catchThrowable(() -> stock().transaction(() -> {
+				transaction(Propagation.NOT_SUPPORTED.value(), -1)
+					.executeWithoutResult((status) -> lock.lock(1, TimeUnit.SECONDS));
+				if (unlocks) {
+					lock.unlock();
+				}
+				stock().sell();
+				await().until(() -> this.rival.inspect("marker").isEmpty());
+			}));
+			catchThrowable(lock::unlock);
+			assertThat(failure).matches((error) -> unlocks ? error instanceof LockLostException : error == null);
+			assertThat(sold()).isEqualTo(unlocks ? 0 : 1);
+		}
+
+		@Test
+		void recordsFailureOfTransactionWithLockFromSuspension() {
+			JdbcTemplate jdbc = this.context.getBean(JdbcTemplate.class);
+			Lock lock = this.redlock.getLock("other");
+			catchThrowable(() -> this.redlock.run("item", Duration.ofSeconds(2), (item) -> stock().transaction(() -> {
+				transaction(Propagation.NOT_SUPPORTED.value(), -1).executeWithoutResult((status) -> lock.lock());
+				lock.unlock();
+				assertThatException().isThrownBy(() -> jdbc.execute("SELECT missing FROM audit"));
+				stock().newTransaction(() -> jdbc.update("INSERT INTO audit VALUES ('failed')"));
+			})));
+			assertThat(audit()).containsExactly("failed");
 		}
 
 		@ParameterizedTest
