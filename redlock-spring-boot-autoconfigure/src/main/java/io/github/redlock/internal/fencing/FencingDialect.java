@@ -69,12 +69,12 @@ enum FencingDialect {
 						statement.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
 					}
 					catch (SQLException ex) {
-						// With autosave, older drivers begin with a savepoint. The
-						// default
-						// level then stays, and a conflict postpones the cleanup.
+						// A driver or wrapper has sent a statement first. Use the default
+						// level, at which a conflict postpones the cleanup.
 						if (!ACTIVE_TRANSACTION.equals(ex.getSQLState())) {
 							throw ex;
 						}
+						connection.rollback();
 					}
 				}
 

@@ -40,6 +40,7 @@ import static org.mockito.BDDMockito.willAnswer;
 import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
 
 /**
  * Tests what {@link FencingTable} does only on PostgreSQL, with a mocked connection.
@@ -87,6 +88,7 @@ class PostgreSqlRepliesTests {
 		new FencingTableCleanup(this.table, Duration.ofDays(1), mock(TimeSource.class)).start();
 		then(this.connection).should().prepareStatement(endsWith(" SKIP LOCKED"));
 		then(this.statement).should().execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
+		then(this.connection).should(times(afterSavepoint ? 1 : 0)).rollback();
 		then(this.connection).should(never()).setTransactionIsolation(anyInt());
 	}
 
