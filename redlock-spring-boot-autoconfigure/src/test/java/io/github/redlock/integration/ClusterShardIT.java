@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
@@ -120,11 +120,15 @@ class ClusterShardIT {
 
 	@Tag("long")
 	@ParameterizedTest
-	@ValueSource(strings = { "redlock:", "redlock:{tag}:" })
-	void idleClientDoesNotReloadUnchangedTopology(String prefix) {
+	@CsvSource({ "redlock:, false", "redlock:{tag}:, false", "redlock:, true" })
+	void idleClientDoesNotReloadUnchangedTopology(String prefix, boolean migrating) {
 		runner(ClientType.JEDIS).withPropertyValues("redlock.key-prefix=" + prefix).run((context) -> {
 			context.getBean(Redlock.class).acquire("a", RENEWED).release();
 			try (Jedis first = this.cluster.server(0).connect(); Jedis second = this.cluster.server(1).connect()) {
+				if (migrating) {
+					String target = second.clusterMyId();
+					IntStream.range(0, 8192).forEach((slot) -> first.clusterSetSlotMigrating(slot, target));
+				}
 				// Each reload of the topology opens a connection.
 				AtomicReference<List<String>> last = new AtomicReference<>();
 				await().during(Duration.ofSeconds(4)).atMost(Duration.ofSeconds(20)).until(() -> {

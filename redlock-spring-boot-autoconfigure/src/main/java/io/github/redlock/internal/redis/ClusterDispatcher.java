@@ -374,11 +374,14 @@ final class ClusterDispatcher implements Dispatcher {
 
 		@Override
 		public boolean redirect(ScriptCall call, Throwable error) {
+			ServerError known = ServerError.of(error);
 			if (call.script == LockScript.PING) {
-				requestRefresh();
+				// The topology does not change until the move of a slot has ended.
+				if (known != ServerError.TRYAGAIN) {
+					requestRefresh();
+				}
 				return false;
 			}
-			ServerError known = ServerError.of(error);
 			Matcher moved = MOVED.matcher(String.valueOf(error.getMessage()));
 			if (moved.matches() && !isClosed()) {
 				// A server omits the host if the client must keep using the same one.
