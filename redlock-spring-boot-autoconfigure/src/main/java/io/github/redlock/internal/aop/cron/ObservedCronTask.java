@@ -27,7 +27,8 @@ import org.springframework.scheduling.support.CronTrigger;
  * A planned time has <em>fired</em> if it is due on the scheduler's clock, or if its
  * delay has elapsed, because the scheduler's timer ignores a clock that is set back. Each
  * time that has fired starts one execution. A further run, such as a retry by a decorator
- * of the scheduler, continues the last execution. Thread-safe.
+ * of the scheduler, continues the last execution. Once that execution has succeeded and
+ * its thread has planned the next time, a further run is manual. Thread-safe.
  */
 final class ObservedCronTask implements SchedulingAwareRunnable {
 
@@ -49,6 +50,9 @@ final class ObservedCronTask implements SchedulingAwareRunnable {
 
 	@GuardedBy("this")
 	private @Nullable CronExecution lastExecution;
+
+	/** The thread on which the last run has returned normally. */
+	private volatile @Nullable Thread succeededOn;
 
 	ObservedCronTask(Runnable task, CronTrigger trigger, LongSupplier nanoTime) {
 		this.task = task;
@@ -73,6 +77,9 @@ final class ObservedCronTask implements SchedulingAwareRunnable {
 	}
 
 	private synchronized void plan(Instant time, Clock clock) {
+		if (Thread.currentThread().equals(this.succeededOn)) {
+			this.lastExecution = null;
+		}
 		collectFired();
 		// Read the monotonic clock first, so that the deadline precedes the scheduler's.
 		long deadline = this.nanoTime.getAsLong() + Nanos.of(Duration.between(clock.instant(), time));
@@ -98,8 +105,10 @@ final class ObservedCronTask implements SchedulingAwareRunnable {
 	@Override
 	public void run() {
 		CronExecution former = CronExecution.bind(execution());
+		this.succeededOn = null;
 		try {
 			this.task.run();
+			this.succeededOn = Thread.currentThread();
 		}
 		finally {
 			CronExecution.bind(former);

@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,16 @@ class ObservedCronTaskTests {
 		this.task.run();
 		this.task.run();
 		assertThat(this.executions.get(1)).isNotNull().isSameAs(this.executions.get(0));
+	}
+
+	@Test
+	void runAfterCompletedExecutionIsManual() {
+		this.elapsed = Duration.ofHours(1);
+		this.task.run();
+		this.context.update(this.next, this.time.instant(), this.time.instant());
+		this.task.trigger().nextExecution(this.context);
+		this.task.run();
+		assertThat(this.executions).extracting(Objects::nonNull).containsExactly(true, false);
 	}
 
 	@Test
