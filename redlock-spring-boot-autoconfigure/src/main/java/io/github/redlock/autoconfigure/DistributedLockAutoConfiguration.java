@@ -85,13 +85,13 @@ public final class DistributedLockAutoConfiguration {
 
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-	static CronExecutionPostProcessor scheduledLockPostProcessor() {
+	static CronExecutionPostProcessor distributedLockCronPostProcessor() {
 		return new CronExecutionPostProcessor();
 	}
 
 	@Bean(defaultCandidate = false)
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-	static ScheduledLockConfigurer scheduledLockConfigurer(DistributedLockValidator validator,
+	static ScheduledLockConfigurer distributedLockSchedulingConfigurer(DistributedLockValidator validator,
 			ConfigurableListableBeanFactory beanFactory) {
 		return new ScheduledLockConfigurer(validator, beanFactory);
 	}
