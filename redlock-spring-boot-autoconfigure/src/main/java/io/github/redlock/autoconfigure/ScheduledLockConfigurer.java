@@ -20,6 +20,7 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.config.TaskSchedulerRouter;
 
 /**
  * Wraps the scheduler in a {@link CronScheduler} if the application uses
@@ -31,6 +32,9 @@ final class ScheduledLockConfigurer implements SchedulingConfigurer, Application
 
 	/** This advice finds ShedLock's annotation only in a task that is not wrapped. */
 	private static final String SHEDLOCK_SCHEDULER_ADVISOR = "net.javacrumbs.shedlock.spring.aop.SchedulerProxyScheduledLockAdvisor";
+
+	/** This decorator also decides by the task whether to lock it. */
+	private static final String SHEDLOCK_SCHEDULER = "net.javacrumbs.shedlock.spring.LockableTaskScheduler";
 
 	private final DistributedLockValidator validator;
 
@@ -48,6 +52,8 @@ final class ScheduledLockConfigurer implements SchedulingConfigurer, Application
 	@Override
 	public void configureTasks(ScheduledTaskRegistrar registrar) {
 		if (!this.validator.hasScheduledLocks()) {
+			this.validator.requireHoldAtLeast("the class of its bean was unknown at startup",
+					"Declare that class as the return type of the @Bean method");
 			return;
 		}
 		if (isProxiedByShedLock()) {
@@ -55,12 +61,28 @@ final class ScheduledLockConfigurer implements SchedulingConfigurer, Application
 					"Remove interceptMode = PROXY_SCHEDULER from @EnableSchedulerLock");
 			return;
 		}
-		this.registrar = registrar;
 		TaskScheduler target = registrar.getScheduler();
+		if (isDecoratedByShedLock(target)) {
+			this.validator.requireHoldAtLeast("ShedLock decorates the scheduler", "Remove the LockableTaskScheduler");
+			return;
+		}
+		this.registrar = registrar;
 		if (target != null) {
 			this.scheduler = new CronScheduler(target, SystemTimeSource::systemNanoTime);
 			registrar.setTaskScheduler(this.scheduler);
 		}
+	}
+
+	private boolean isDecoratedByShedLock(@Nullable TaskScheduler scheduler) {
+		Object actual = (scheduler instanceof TaskSchedulerRouter) ? defaultScheduler() : scheduler;
+		return actual != null && actual.getClass().getName().equals(SHEDLOCK_SCHEDULER);
+	}
+
+	/** Return the bean that Spring uses for a task without a qualifier. */
+	private @Nullable Object defaultScheduler() {
+		String name = TaskSchedulerRouter.DEFAULT_TASK_SCHEDULER_BEAN_NAME;
+		Object unique = this.beanFactory.getBeanProvider(TaskScheduler.class).getIfUnique();
+		return (unique == null && this.beanFactory.containsBean(name)) ? this.beanFactory.getBean(name) : unique;
 	}
 
 	private boolean isProxiedByShedLock() {

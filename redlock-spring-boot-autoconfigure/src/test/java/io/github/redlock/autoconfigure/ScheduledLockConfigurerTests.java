@@ -18,10 +18,14 @@ import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.internal.aop.cron.CronExecution;
 import io.github.redlock.support.ManualScheduler;
 import io.micrometer.observation.tck.TestObservationRegistry;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Mono;
 
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -31,6 +35,8 @@ import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfigurati
 import org.springframework.boot.task.ThreadPoolTaskSchedulerCustomizer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -41,6 +47,7 @@ import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
@@ -136,6 +143,31 @@ class ScheduledLockConfigurerTests {
 		displaced().withBean(HeldJob.class).run((context) -> assertThat(context).hasNotFailed());
 	}
 
+	@Test
+	void lazyBeanOfUnknownClassNeedsHold() {
+		this.runner.withUserConfiguration(HiddenJobs.class).run((context) -> {
+			assertThat(context.getBean("heldJob")).isInstanceOf(HeldJob.class);
+			assertThatException().isThrownBy(() -> context.getBean("job"))
+				.withMessageContaining("holdAtLeast")
+				.withStackTraceContaining("return type");
+			assertThat(context.getBean(ScheduledTaskHolder.class).getScheduledTasks()).hasSize(1);
+		});
+	}
+
+	@Test
+	void keepsPublisherTypeOfMethodBehindGenericInterface() {
+		this.runner.withPropertyValues("spring.aop.proxy-target-class=false")
+			.withBean("step", Step.class, ReactiveStep::new)
+			.run((context) -> assertThat(context.getBean("step", Step.class).get()).isInstanceOf(Mono.class));
+	}
+
+	@Test
+	void locksProxyWithoutTarget() {
+		MethodInterceptor remoteCall = (call) -> call.getMethod().getName().equals("sync") ? "done" : null;
+		this.runner.withBean(Client.class, () -> ProxyFactory.getProxy(Client.class, remoteCall))
+			.run((context) -> assertThat(context.getBean(Client.class).sync()).isEqualTo("done"));
+	}
+
 	private ApplicationContextRunner displaced() {
 		SchedulingConfigurer replacing = (registrar) -> registrar.setScheduler(this.manual);
 		return this.runner.withBean(BeanDefinitionRegistryPostProcessor.class, () -> (registry) -> registry
@@ -171,6 +203,45 @@ class ScheduledLockConfigurerTests {
 
 	@EnableScheduling
 	static class Scheduling {
+
+	}
+
+	static class HiddenJobs {
+
+		@Bean
+		@Lazy
+		Object job() {
+			return new Job();
+		}
+
+		@Bean
+		@Lazy
+		Object heldJob() {
+			return new HeldJob();
+		}
+
+	}
+
+	public interface Client {
+
+		@ScheduledLock(name = "sync", holdAtLeast = "1m")
+		String sync();
+
+	}
+
+	interface Step<R extends Publisher<?>> {
+
+		R get();
+
+	}
+
+	static class ReactiveStep implements Step<Mono<String>> {
+
+		@Override
+		@ScheduledLock(name = "step", holdAtLeast = "1m")
+		public Mono<String> get() {
+			return Mono.just("done");
+		}
 
 	}
 

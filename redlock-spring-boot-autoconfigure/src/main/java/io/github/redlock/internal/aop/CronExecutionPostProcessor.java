@@ -69,8 +69,11 @@ public final class CronExecutionPostProcessor implements BeanPostProcessor {
 	private static @Nullable Object attach(MethodInvocation invocation) throws Throwable {
 		CronExecution.attachTo(invocation);
 		Object result = invocation.proceed();
-		Method method = invocation.getMethod();
-		return (result != null && ResultKind.of(method, method.getDeclaringClass()) == ResultKind.PUBLISHER)
+		Object target = invocation.getThis();
+		Class<?> type = (target != null) ? AopProxyUtils.ultimateTargetClass(target)
+				: invocation.getMethod().getDeclaringClass();
+		Method method = LockAnnotations.specific(invocation.getMethod(), type);
+		return (result != null && ResultKind.of(method, type) == ResultKind.PUBLISHER)
 				? ReactiveSection.attachCronExecution(method, result) : result;
 	}
 

@@ -13,7 +13,9 @@ import io.github.redlock.adapter.RedlockLockProvider;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import net.javacrumbs.shedlock.core.LockManager;
 import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.spring.LockableTaskScheduler;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.Test;
@@ -25,18 +27,23 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportSelector;
 import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 /** Tests an application in which ShedLock proxies the scheduler. */
 class ShedLockProxyTests {
 
-	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+	private final ApplicationContextRunner empty = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class,
 				TaskSchedulingAutoConfiguration.class))
-		.withPropertyValues("redlock.mode=in-memory")
+		.withPropertyValues("redlock.mode=in-memory");
+
+	private final ApplicationContextRunner runner = this.empty.withAllowBeanDefinitionOverriding(true)
 		.withUserConfiguration(Application.class);
 
 	@Test
@@ -55,7 +62,24 @@ class ShedLockProxyTests {
 				.hasStackTraceContaining("PROXY_SCHEDULER"));
 	}
 
-	/** Imports what the deprecated {@code PROXY_SCHEDULER} mode does. */
+	@Test
+	void jobNeedsHoldOnlyIfShedLockDecoratesDefaultScheduler() {
+		ApplicationContextRunner decorated = this.empty.withUserConfiguration(Scheduling.class)
+			.withBean("lockable", TaskScheduler.class,
+					() -> new LockableTaskScheduler(new SimpleAsyncTaskScheduler(), mock(LockManager.class)))
+			.withBean(Job.class);
+		decorated.run((context) -> assertThat(context).getFailure()
+			.hasStackTraceContaining("Remove the LockableTaskScheduler"));
+		decorated.withBean("taskScheduler", SimpleAsyncTaskScheduler.class)
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@EnableScheduling
+	static class Scheduling {
+
+	}
+
+	/** Replaces the advice with that of the deprecated {@code PROXY_SCHEDULER} mode. */
 	static class SchedulerProxy implements ImportSelector {
 
 		@Override

@@ -9,7 +9,9 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
@@ -27,6 +29,7 @@ import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.transaction.interceptor.BeanFactoryTransactionAttributeSourceAdvisor;
@@ -131,11 +134,34 @@ public final class DistributedLockValidator implements SmartInitializingSingleto
 	}
 
 	/**
-	 * Reject a task without {@code holdAtLeast}, because its times cannot be observed.
+	 * Reject a task without {@code holdAtLeast}, because its times cannot be observed. A
+	 * lazy bean whose class is still unknown is rejected when it is created.
 	 * @throws io.github.redlock.RedlockConfigurationException if there is such a task
 	 */
 	public void requireHoldAtLeast(String reason, String remedy) {
-		this.schedules.requireHoldAtLeast(reason, remedy);
+		Consumer<MethodDescription> reject = (task) -> {
+			throw task.invalid("holdAtLeast", "",
+					"is required, because " + reason + ", so the scheduled times cannot be reserved",
+					remedy + ", or set holdAtLeast to more than the difference between the instances' start times");
+		};
+		this.schedules.withoutHold().ifPresent(reject);
+		this.beanFactory.addBeanPostProcessor(new BeanPostProcessor() {
+
+			@Override
+			public Object postProcessBeforeInitialization(Object bean, String beanName) {
+				findTaskWithoutHold(ClassUtils.getUserClass(bean)).ifPresent(reject);
+				return bean;
+			}
+
+		});
+	}
+
+	private Optional<MethodDescription> findTaskWithoutHold(Class<?> type) {
+		return LockAnnotations.lockedMethods(type)
+			.stream()
+			.filter((method) -> !LockAnnotations.schedules(method).isEmpty())
+			.flatMap((method) -> this.schedules.findWithoutHold(method, this.advisor.attributes(method, type)).stream())
+			.findFirst();
 	}
 
 	/**

@@ -57,14 +57,8 @@ final class ScheduleChecks {
 
 	void check(Method method, List<DistributedLockAttributes> locks) {
 		Set<Scheduled> schedules = LockAnnotations.schedules(method);
-		for (DistributedLockAttributes lock : locks) {
-			this.foundScheduledLock |= lock.description().scheduled();
-			if (lock.description().scheduled() && lock.options().holdAtLeast().isEmpty() && schedules.stream()
-				.anyMatch(
-						(each) -> !Scheduled.CRON_DISABLED.equals(this.placeholders.resolveStringValue(each.cron())))) {
-				this.withoutHold = lock.description();
-			}
-		}
+		this.foundScheduledLock |= locks.stream().anyMatch((lock) -> lock.description().scheduled());
+		findWithoutHold(method, locks).ifPresent((description) -> this.withoutHold = description);
 		if (schedules.isEmpty() || locks.isEmpty()) {
 			return;
 		}
@@ -90,12 +84,19 @@ final class ScheduleChecks {
 		return this.foundScheduledLock;
 	}
 
-	void requireHoldAtLeast(String reason, String remedy) {
-		if (this.withoutHold != null) {
-			throw this.withoutHold.invalid("holdAtLeast", "",
-					"is required, because " + reason + ", so the scheduled times cannot be reserved",
-					remedy + ", or set holdAtLeast to more than the difference between the instances' start times");
-		}
+	Optional<MethodDescription> withoutHold() {
+		return Optional.ofNullable(this.withoutHold);
+	}
+
+	/** Return the lock of a scheduled method that only a reservation protects. */
+	Optional<MethodDescription> findWithoutHold(Method method, List<DistributedLockAttributes> locks) {
+		return locks.stream()
+			.filter((lock) -> lock.description().scheduled() && lock.options().holdAtLeast().isEmpty())
+			.filter((lock) -> LockAnnotations.schedules(method)
+				.stream()
+				.anyMatch((each) -> !Scheduled.CRON_DISABLED.equals(this.placeholders.resolveStringValue(each.cron()))))
+			.map(DistributedLockAttributes::description)
+			.findFirst();
 	}
 
 	/** Return the shortest interval of a schedule, unless it is disabled or runs once. */
