@@ -84,9 +84,7 @@ final class TaskDecorators {
 		@Override
 		public CompletionStage<@Nullable Object> start(Supplier<CompletionStage<@Nullable Object>> work) {
 			if (Thread.currentThread().equals(this.caller)) {
-				// A custom executor can run a task in place, and a decorator may clear
-				// the
-				// thread afterward.
+				// The executor runs in place, and a decorator may clear this thread.
 				return work.get();
 			}
 			CompletableFuture<CompletionStage<@Nullable Object>> started = new CompletableFuture<>();
@@ -104,8 +102,7 @@ final class TaskDecorators {
 					throw new IllegalStateException("A TaskDecorator returned without running the locked method");
 				});
 			}
-			// Work that has started must end under its lock, even if a decorator has
-			// failed.
+			// Started work must end under its lock, even if a decorator fails.
 			return started.<@Nullable Object>thenCompose((stage) -> stage)
 				.<@Nullable Object>thenCompose((value) -> returned.<@Nullable Object>thenApply((ignored) -> value));
 		}

@@ -51,8 +51,7 @@ enum FencingDialect {
 				return (session == connection.unwrap(this.driverType)) ? session : null;
 			}
 			catch (SQLException | RuntimeException ex) {
-				// A wrapper hides the driver, or the connection is closed and cannot
-				// commit.
+				// A wrapper hides the driver, or the connection is closed.
 				return null;
 			}
 		}

@@ -43,8 +43,7 @@ final class TimedStatements {
 
 			@Override
 			protected void applyStatementSettings(Statement statement) {
-				// The transaction's timeout is applied after the former one has been
-				// read.
+				// The former timeout must be read before any other is applied.
 			}
 
 		};
