@@ -25,7 +25,7 @@ public final class NoQuorumException extends LockNotAcquiredException {
 
 	NoQuorumException(List<String> resources, Reason reason, List<LockAttempt> attempts, String message,
 			@Nullable Throwable cause) {
-		super(resources, reason, attempts, message, cause);
+		super(resources, reason, attempts, message, null, cause);
 	}
 
 }

@@ -60,8 +60,8 @@ class MutantTests {
 	}
 
 	@TestFactory
-	Stream<DynamicTest> detectsEveryTransferMutant() {
-		return find(Mutants.TRANSFERS, "TransferSimulation", 0);
+	Stream<DynamicTest> detectsEveryDowngradeMutant() {
+		return find(Mutants.DOWNGRADES, "DowngradeSimulation", 0);
 	}
 
 	@TestFactory

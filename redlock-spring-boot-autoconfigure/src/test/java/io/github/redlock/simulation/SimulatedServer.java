@@ -45,11 +45,8 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 
 	private final Set<String> reorderedValues = new HashSet<>();
 
-	/**
-	 * The permitted replacements of lock values, as pairs of the old value and the new
-	 * value.
-	 */
-	private final Set<List<String>> swaps = new HashSet<>();
+	/** The lock values that a forced release may remove. */
+	private final Set<String> forced = new HashSet<>();
 
 	private final Map<String, List<Subscriber>> subscribers = new LinkedHashMap<>();
 
@@ -164,7 +161,7 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 	/** Run the script with which the actuator endpoint forces a release. */
 	void forceRelease(String resource, String value, Duration revokedFor) {
 		LockKeys keys = new LockKeys("");
-		allowSwap(value, "");
+		this.forced.add(value);
 		Invocation
 			.withSource(new QueryCall(LockScript.INSPECT,
 					List.of(resource, keys.queueKey(resource), keys.revocationKey(resource)),
@@ -232,16 +229,12 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 				: (reply instanceof byte[] bytes) ? new String(bytes, StandardCharsets.UTF_8) : reply;
 	}
 
-	void allowSwap(String previous, String next) {
-		this.swaps.add(List.of(previous, next));
-	}
-
 	@Override
 	public void written(String key, String before, String by, long ttlMillis) {
 		if (isInternalKey(key) || key.endsWith("redlock-probe")) {
 			return;
 		}
-		if (before != null && !before.equals(by) && !this.swaps.contains(List.of(before, by))) {
+		if (before != null && !before.equals(by) && !(by.isEmpty() && this.forced.contains(before))) {
 			this.world
 				.fail("ownership: " + by + " writes to " + key + " on " + this.name + ", which is held by " + before);
 		}

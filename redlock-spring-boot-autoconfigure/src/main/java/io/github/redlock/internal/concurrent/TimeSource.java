@@ -24,8 +24,7 @@ public interface TimeSource extends Awaiter, Executor {
 
 	/**
 	 * Return the wall clock time in microseconds since the epoch. Wall clock time is used
-	 * for fencing tokens, queue tickets and lock references, but never to measure the TTL
-	 * of a lock.
+	 * for fencing tokens and queue tickets, but never to measure the TTL of a lock.
 	 */
 	long wallClockMicros();
 

@@ -8,14 +8,14 @@ package io.github.redlock.simulation;
 import java.util.List;
 import java.util.stream.LongStream;
 
-import io.github.redlock.simulation.TransferSimulation.Result;
+import io.github.redlock.simulation.DowngradeSimulation.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs the {@link TransferSimulation} with fixed seeds. */
-class TransferSimulationTests {
+/** Runs the {@link DowngradeSimulation} with fixed seeds. */
+class DowngradeSimulationTests {
 
 	@Test
 	void invariantsHoldForFewSeeds() {
@@ -25,17 +25,16 @@ class TransferSimulationTests {
 	@Test
 	@Tag("long")
 	void invariantsHoldForManySeeds() {
-		run(6, Integer.getInteger("simulation.transfer-seeds", 60));
+		run(6, Integer.getInteger("simulation.downgrade-seeds", 60));
 	}
 
 	private static void run(int from, int to) {
 		List<Result> results = LongStream.range(from, to).parallel().mapToObj((seed) -> {
-			Result result = TransferSimulation.run(seed);
+			Result result = DowngradeSimulation.run(seed);
 			assertThat(result.failure()).as("seed %d", seed).isNull();
 			return result;
 		}).toList();
 		assertThat(results.stream().mapToInt(Result::downgrades).sum()).isGreaterThan(to - from);
-		assertThat(results.stream().mapToInt(Result::resumes).sum()).isGreaterThan(to - from);
 	}
 
 }

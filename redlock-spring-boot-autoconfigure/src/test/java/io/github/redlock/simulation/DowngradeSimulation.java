@@ -19,21 +19,16 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockException;
 
 /**
- * Simulates processes that downgrade, detach and resume locks on one resource. Several
- * callers try to resume each detached lock. Their attempts may be concurrent, or may
- * occur after the lock has been resumed or has expired. Every third seed runs without
+ * Simulates processes that downgrade locks on one resource. Every third seed runs without
  * faults. The invariants are:
  * <ul>
- * <li>Once a conflicting lock has been granted, an earlier lock is never valid again,
- * even if the earlier lock was detached in the meantime.</li>
- * <li>A detached lock excludes other callers until the lock expires or a caller tries to
- * resume it.</li>
- * <li>A detached lock is resumed at most once and keeps its mode and fencing token.</li>
+ * <li>Once a conflicting lock has been granted, an earlier lock is never valid
+ * again.</li>
  * <li>Without faults, no lock is lost.</li>
  * <li>All callers finish, and all keys expire.</li>
  * </ul>
  */
-public final class TransferSimulation implements LongFunction<String> {
+public final class DowngradeSimulation implements LongFunction<String> {
 
 	@Override
 	public String apply(long seed) {
@@ -49,9 +44,8 @@ public final class TransferSimulation implements LongFunction<String> {
 	 *
 	 * @param failure the first violated invariant, or {@code null} if there is none
 	 * @param downgrades the number of successful downgrades
-	 * @param resumes the number of successfully resumed locks
 	 */
-	record Result(String failure, int downgrades, int resumes) {
+	record Result(String failure, int downgrades) {
 	}
 
 	private static final class Run {
@@ -86,8 +80,6 @@ public final class TransferSimulation implements LongFunction<String> {
 		private final List<Grant> grants = new ArrayList<>();
 
 		private int downgrades;
-
-		private int resumes;
 
 		private Run(long seed) {
 			this.random = Scenario.random(seed, "transfer", 0);
@@ -141,7 +133,7 @@ public final class TransferSimulation implements LongFunction<String> {
 				require(this.callers.stream().allMatch(Caller::hasEnded), "hang: a caller has not finished");
 				require(this.servers.stream().allMatch((server) -> server.redis().pttl(RESOURCE) == -2),
 						"leak: a lock key has not expired");
-				return new Result(this.world.failure(), this.downgrades, this.resumes);
+				return new Result(this.world.failure(), this.downgrades);
 			}
 			finally {
 				this.callers.forEach(Caller::kill);
@@ -199,38 +191,11 @@ public final class TransferSimulation implements LongFunction<String> {
 					this.downgrades++;
 					caller.work(upTo(anyOf(List.of(1, 30, 500))));
 				}
-				if (this.random.nextInt(3) == 0) {
-					detach(grant, lock);
-				}
-			}
-		}
-
-		private void detach(Grant grant, LockHandle lock) {
-			long start = this.world.now();
-			String reference = lock.detach();
-			grant.detachedUntil = start + TTL.toNanos() * 98 / 100;
-			long token = grant.isExclusive() ? lock.fencingToken() : 0;
-			boolean[] used = new boolean[1];
-			long soon = upTo(100);
-			for (long delay : List.of(soon, soon + upTo(10), upTo(3000))) {
-				if (this.random.nextInt(5) == 0) {
-					continue;
-				}
-				this.world.schedule(delay, () -> call((caller) -> {
-					grant.detachedUntil = used[0] ? grant.detachedUntil : 0;
-					LockHandle resumed = caller.process().redlock().resume(reference, OPTIONS);
-					require(!used[0], "resume: a reference was used twice");
-					require(resumed.mode() == grant.mode && (token == 0 || resumed.fencingToken() == token),
-							"resume: the mode or fencing token has changed");
-					used[0] = true;
-					this.resumes++;
-					hold(caller, grant, resumed);
-				}));
 			}
 		}
 
 		private void check() {
-			List<Grant> valid = this.grants.stream().filter((grant) -> grant.isValid(this.world.now())).toList();
+			List<Grant> valid = this.grants.stream().filter(Grant::isValid).toList();
 			require(valid.stream().filter((grant) -> grant.permits > 1).count() <= Scenario.PERMITS,
 					"exclusion: too many permits are held");
 			for (Grant grant : valid) {
@@ -252,8 +217,7 @@ public final class TransferSimulation implements LongFunction<String> {
 	}
 
 	/**
-	 * One acquired lock, which is tracked across all downgrade, detach, and resume
-	 * operations.
+	 * One acquired lock, which is tracked across its downgrade.
 	 */
 	private static final class Grant {
 
@@ -265,8 +229,6 @@ public final class TransferSimulation implements LongFunction<String> {
 
 		private int permits;
 
-		private long detachedUntil;
-
 		private boolean wasValid;
 
 		private boolean superseded;
@@ -275,10 +237,10 @@ public final class TransferSimulation implements LongFunction<String> {
 			return this.mode == LockMode.EXCLUSIVE && this.permits == 1;
 		}
 
-		private boolean isValid(long now) {
+		private boolean isValid() {
 			boolean[] valid = new boolean[1];
 			this.process.observe(() -> valid[0] = this.handle.isValid());
-			return valid[0] || now < this.detachedUntil;
+			return valid[0];
 		}
 
 	}

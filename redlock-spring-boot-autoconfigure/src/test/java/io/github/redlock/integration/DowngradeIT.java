@@ -25,15 +25,15 @@ import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Downgrades, detaches and resumes locks across two processes on real servers. */
+/** Downgrades locks across two processes on real servers. */
 @Tag("long")
 @Timeout(120)
-class TransferIT {
+class DowngradeIT {
 
 	private static final String REPLY = "reply: ";
 
 	@Test
-	void locksAreDowngradedAndPassedBetweenProcesses() throws Exception {
+	void locksAreDowngradedAcrossProcesses() throws Exception {
 		List<Process> processes = new ArrayList<>();
 		try (RedisServers servers = new RedisServers(3)) {
 			TwoProcessesIT.startTwo(processes, Instance.class, servers);
@@ -41,10 +41,6 @@ class TransferIT {
 			Process second = processes.get(1);
 			assertThat(List.of(receive(first), receive(second))).containsOnly("started");
 			downgradeAdmitsOnlyReaders(first, second);
-			for (int i = 0; i < 20; i++) {
-				atMostOneConcurrentResumeSucceeds(first, second, "race" + i);
-			}
-			detachedLockOutlivesItsProcess(first, second);
 		}
 		finally {
 			processes.forEach(Process::destroyForcibly);
@@ -61,30 +57,6 @@ class TransferIT {
 		assertThat(call(first, "release")).isEqualTo("true");
 		assertThat(call(second, "write catalog")).matches("\\d+");
 		assertThat(call(second, "release")).isEqualTo("true");
-	}
-
-	private void atMostOneConcurrentResumeSucceeds(Process first, Process second, String resource) throws IOException {
-		String token = call(first, "write " + resource);
-		String resume = "resume " + call(first, "detach");
-		send(first, resume);
-		send(second, resume);
-		List<String> results = List.of(receive(first), receive(second));
-		assertThat(results).contains("NOT_FOUND").isSubsetOf(token, "NOT_FOUND");
-		if (results.contains(token)) {
-			assertThat(call(results.get(0).equals(token) ? first : second, "release")).isEqualTo("true");
-		}
-	}
-
-	private void detachedLockOutlivesItsProcess(Process first, Process second) throws Exception {
-		String token = call(first, "write order");
-		String resume = "resume " + call(first, "detach");
-		first.outputWriter().close();
-		assertThat(first.waitFor()).isZero();
-		assertThat(call(second, "isFree order")).isEqualTo("false");
-		assertThat(call(second, resume)).isEqualTo(token);
-		assertThat(call(second, "release")).isEqualTo("true");
-		assertThat(call(second, resume)).isEqualTo("NOT_FOUND");
-		assertThat(Long.parseLong(call(second, "write order"))).isGreaterThan(Long.parseLong(token));
 	}
 
 	private static String call(Process process, String command) throws IOException {
@@ -127,10 +99,8 @@ class TransferIT {
 					case "write" -> keep(redlock.acquire(command[1], WRITE)).fencingToken();
 					case "read" ->
 						keep(redlock.acquire(command[1], WRITE.toBuilder().mode(LockMode.READ).build())).mode();
-					case "resume" -> keep(redlock.resume(command[1])).fencingToken();
 					case "isFree" -> redlock.tryAcquire(command[1]).map(LockHandle::release).isPresent();
 					case "downgrade" -> this.lock.downgrade().mode();
-					case "detach" -> this.lock.detach();
 					default -> this.lock.release();
 				};
 			}
