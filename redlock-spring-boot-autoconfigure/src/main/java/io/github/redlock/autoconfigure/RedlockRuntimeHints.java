@@ -30,6 +30,8 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 			.of("org.springframework.data.redis.connection.jedis.JedisClientConfiguration");
 		hints.proxies().registerJdkProxy(settings);
 		hints.reflection().registerType(settings, MemberCategory.INVOKE_PUBLIC_METHODS);
+		// An observed cron task names this method if it cannot find its own.
+		hints.reflection().registerType(Runnable.class, MemberCategory.INVOKE_PUBLIC_METHODS);
 	}
 
 }

@@ -11,6 +11,7 @@ import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.support.RedisServer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
@@ -18,10 +19,17 @@ import redis.clients.jedis.Jedis;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
 
 import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.argThat;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.mock;
 
 /** Tests a cron task on each scheduler of Spring Boot. */
 class SchedulingTests {
@@ -39,6 +47,21 @@ class SchedulingTests {
 				.run((context) -> await().atMost(Duration.ofSeconds(20))
 					.until(() -> jedis.keys("redlock:scheduled-time:{job}:*").size() > 1));
 		}
+	}
+
+	/** Tracing agents name the span of a task after this method. */
+	@Test
+	void schedulerSeesScheduledMethod() {
+		TaskScheduler scheduler = mock();
+		new ApplicationContextRunner()
+			.withConfiguration(
+					AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
+			.withPropertyValues("redlock.mode=in-memory")
+			.withBean(TaskScheduler.class, () -> scheduler)
+			.withUserConfiguration(Job.class)
+			.run((context) -> then(scheduler).should()
+				.schedule(argThat((task) -> task instanceof ScheduledMethodRunnable scheduled
+						&& scheduled.getMethod().getDeclaringClass() == Job.class), any(Trigger.class)));
 	}
 
 	@EnableScheduling

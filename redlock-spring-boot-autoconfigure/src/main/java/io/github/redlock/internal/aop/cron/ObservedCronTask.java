@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.aop.cron;
 
+import java.lang.reflect.Method;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,10 +16,16 @@ import java.util.function.LongSupplier;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.internal.concurrent.Nanos;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TriggerContext;
+import org.springframework.scheduling.config.Task;
 import org.springframework.scheduling.support.CronTrigger;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
+import org.springframework.util.ClassUtils;
 
 /**
  * Runs a cron task as a {@link CronExecution}. Spring does not tell a task its scheduled
@@ -28,9 +35,16 @@ import org.springframework.scheduling.support.CronTrigger;
  * delay has elapsed, because the scheduler's timer ignores a clock that is set back. Each
  * time that has fired starts one execution. A further run, such as a retry by a decorator
  * of the scheduler, continues the last execution. Once that execution has succeeded and
- * its thread has planned the next time, a further run is manual. Thread-safe.
+ * its thread has planned the next time, a further run is manual.
+ * <p>
+ * Tracing agents name a span after the method of a {@link ScheduledMethodRunnable}, and
+ * custom schedulers read the annotations of that method. This class therefore presents
+ * itself as the runnable of the original method. It must not be wrapped in another
+ * {@link Task}, for which Datadog's agent starts a second trace. Thread-safe.
  */
-final class ObservedCronTask implements SchedulingAwareRunnable {
+final class ObservedCronTask extends ScheduledMethodRunnable {
+
+	private static final Logger logger = LoggerFactory.getLogger(ObservedCronTask.class);
 
 	private final Runnable task;
 
@@ -55,9 +69,42 @@ final class ObservedCronTask implements SchedulingAwareRunnable {
 	private volatile @Nullable Thread succeededOn;
 
 	ObservedCronTask(Runnable task, CronTrigger trigger, LongSupplier nanoTime) {
+		this(task, methodOf(task), trigger, nanoTime);
+	}
+
+	private ObservedCronTask(Runnable task, ScheduledMethodRunnable method, CronTrigger trigger,
+			LongSupplier nanoTime) {
+		super(method.getTarget(), method.getMethod());
 		this.task = task;
 		this.trigger = trigger;
 		this.nanoTime = nanoTime;
+	}
+
+	/** Return the scheduled method of a task, or else its {@code run} method. */
+	private static ScheduledMethodRunnable methodOf(Runnable task) {
+		Runnable original = unwrap(task);
+		if (original instanceof ScheduledMethodRunnable scheduled) {
+			return scheduled;
+		}
+		Method run = ClassUtils.getMethodIfAvailable(original.getClass(), "run");
+		return new ScheduledMethodRunnable(original, (run != null) ? run : ClassUtils.getMethod(Runnable.class, "run"));
+	}
+
+	/**
+	 * Remove the wrapper with which a {@link Task} records its outcome. Spring offers no
+	 * accessor, so this method reads the same private field as the OpenTelemetry agent.
+	 * If that fails, only the name of the task is affected.
+	 */
+	private static Runnable unwrap(Runnable task) {
+		try {
+			return (task.getClass().getEnclosingClass() == Task.class
+					&& new DirectFieldAccessor(task).getPropertyValue("runnable") instanceof Runnable inner)
+							? unwrap(inner) : task;
+		}
+		catch (RuntimeException ex) {
+			logger.debug("Cannot find the method of the scheduled task {}", task, ex);
+			return task;
+		}
 	}
 
 	/** Return the trigger to schedule this task with. */

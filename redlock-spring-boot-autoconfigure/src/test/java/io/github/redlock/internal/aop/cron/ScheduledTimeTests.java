@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.aop.cron;
 
+import java.lang.reflect.InaccessibleObjectException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.NoQuorumException;
@@ -27,12 +29,16 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.MockedConstruction;
 import reactor.core.publisher.Mono;
 
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.NotReadablePropertyException;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ApplicationContext;
@@ -43,9 +49,13 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
+import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mockConstruction;
 
 /** Tests hourly tasks on several instances, in virtual time. */
 class ScheduledTimeTests {
@@ -250,6 +260,30 @@ class ScheduledTimeTests {
 		this.cluster.nodes().forEach((node) -> node.refuse(false));
 		at("01:01:00", late);
 		assertThat(this.work.runs).hasSize(1);
+	}
+
+	@Test
+	void schedulerSeesMethodOfEachCronTask() {
+		assertThat(start(Job.class, TenantLoop.class, Importer.class).scheduler.tasks())
+			.extracting((task) -> ((ScheduledMethodRunnable) task).getMethod())
+			.containsExactlyInAnyOrder(ClassUtils.getMethod(Job.class, "run"),
+					ClassUtils.getMethod(TenantLoop.class, "run"));
+	}
+
+	@ParameterizedTest
+	@MethodSource
+	void reservesTimeIfMethodOfTaskCannotBeFound(RuntimeException failure) {
+		try (MockedConstruction<DirectFieldAccessor> fields = mockConstruction(DirectFieldAccessor.class,
+				(accessor, context) -> given(accessor.getPropertyValue("runnable")).willThrow(failure))) {
+			at("01:00:00", start(Job.class), start(Job.class));
+			assertThat(fields.constructed()).hasSize(2);
+		}
+		assertThat(this.work.runs).containsExactly("job");
+	}
+
+	static Stream<RuntimeException> reservesTimeIfMethodOfTaskCannotBeFound() {
+		return Stream.of(new NotReadablePropertyException(Runnable.class, "runnable"),
+				new InaccessibleObjectException());
 	}
 
 	private record Instance(ApplicationContext context, ManualScheduler scheduler, DefaultRedlock redlock) {
