@@ -51,6 +51,8 @@ final class UnknownProperties {
 
 	private static final ConfigurationPropertyName LOCKS = PREFIX.append("locks");
 
+	private static final ConfigurationPropertyName ENABLED = PREFIX.append("enabled");
+
 	private static final Logger logger = LoggerFactory.getLogger(UnknownProperties.class);
 
 	private static final Pattern DASH = Pattern.compile("-(.)");
@@ -63,14 +65,18 @@ final class UnknownProperties {
 	 * @throws RedlockConfigurationException if a property is unknown
 	 */
 	static void check(Environment environment) {
-		if (Binder.get(environment).bind("redlock.enabled", String.class).isBound()) {
+		// Many starters must be enabled with such a property, so users set it by habit.
+		String enabled = Binder.get(environment).bind(ENABLED.toString(), String.class).orElse("true");
+		if (!"true".equalsIgnoreCase(enabled)) {
 			throw new RedlockConfigurationException(
-					"redlock.enabled is not supported, because locked methods must never run without a lock.",
+					"redlock.enabled = " + enabled
+							+ " is not supported, because locked methods must never run without a lock.",
 					"Remove the property. To run without Redis, for example in tests, set redlock.mode=in-memory.");
 		}
 		for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
 			if (source instanceof IterableConfigurationPropertySource names) {
-				names.filter(PREFIX::isAncestorOf).forEach((name) -> check(name, source));
+				names.filter((name) -> PREFIX.isAncestorOf(name) && !name.equals(ENABLED))
+					.forEach((name) -> check(name, source));
 			}
 		}
 	}

@@ -165,9 +165,17 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
+	void toleratesEnabledPropertyThatIsTrue() {
+		this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.enabled=true")
+			.run((context) -> assertThat(context).hasSingleBean(Redlock.class));
+	}
+
+	@Test
 	void refusesToRunWithoutLocks() {
 		Stream
 			.of(this.runner.withPropertyValues("redlock.enabled=false"),
+					this.runner.withPropertyValues("redlock.enabled=off"),
+					this.runner.withPropertyValues("redlock.enabled="),
 					this.runner.withSystemProperties("redlock.enabled=false"))
 			.forEach((each) -> each
 				.run((context) -> assertThat(analysis(context).getAction()).contains("redlock.mode=in-memory")));
