@@ -61,9 +61,9 @@ public @interface ScheduledLock {
 	/**
 	 * The minimum time that the task stays locked, measured from its start, such as
 	 * {@code 1m}. It is required unless the method has only cron schedules. Choose a
-	 * value that is greater than the difference between the instances' start times. The
-	 * value must be shorter than the scheduling interval, and must not exceed
-	 * {@link #maxHold()}.
+	 * value that is greater than the clock difference between the instances plus any wait
+	 * for a scheduler thread. The value must be shorter than the scheduling interval, and
+	 * must not exceed {@link #maxHold()}.
 	 * @return the minimum hold time, none by default
 	 */
 	@AliasFor(annotation = DistributedLock.class)

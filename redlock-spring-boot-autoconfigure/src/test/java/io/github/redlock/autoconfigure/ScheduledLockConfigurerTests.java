@@ -179,7 +179,7 @@ class ScheduledLockConfigurerTests {
 	void requiresHoldUnlessMethodHasOnlyCronSchedules(Class<?> type) {
 		this.runner.withBean(type)
 			.run((context) -> assertThat(context).getFailure()
-				.hasMessageContainingAll("holdAtLeast", "is required")
+				.hasMessageContaining("'holdAtLeast' is not set, but it is required unless")
 				.hasStackTraceContaining("Set it to more than"));
 	}
 

@@ -42,6 +42,12 @@ public record MethodDescription(Method method, boolean scheduled) {
 				action + ".", cause);
 	}
 
+	/** Report an attribute that has no value although it needs one. */
+	public RedlockConfigurationException missing(String attribute, String condition, String action) {
+		return new RedlockConfigurationException(
+				annotation() + ": '" + attribute + "' is not set, but it is required " + condition + ".", action + ".");
+	}
+
 	String annotation() {
 		return (this.scheduled ? "@ScheduledLock on " : "@DistributedLock on ") + this;
 	}
