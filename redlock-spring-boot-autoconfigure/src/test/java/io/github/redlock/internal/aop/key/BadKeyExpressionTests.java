@@ -14,10 +14,15 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.support.FuzzInput;
 import org.aopalliance.intercept.MethodInvocation;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
@@ -44,8 +49,7 @@ class BadKeyExpressionTests {
 			String text = garbage.text();
 			LockKeyExpression expression;
 			try {
-				expression = LockKeyExpression.parse(text,
-						new AnnotatedMethod(this.method, this.method, new MethodDescription(this.method)));
+				expression = parse(text);
 			}
 			catch (RedlockConfigurationException ex) {
 				assertThat(ex).hasMessageContaining("Shop.sell(Object)").hasMessageContaining("key");
@@ -61,6 +65,31 @@ class BadKeyExpressionTests {
 				assertThat(ex).hasMessageContaining("Shop.sell(Object)");
 			}
 		});
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+			order:#{item}        | as #{#item},
+			order:#{item.id}     | as #{#item.id},
+			'order:' + item.id   | as #item.id,
+			""")
+	void suggestsVariableForParameterWithoutHash(String key, String suggestion) {
+		assertThatExceptionOfType(RedlockConfigurationException.class).isThrownBy(() -> parse(key))
+			.withMessageContaining("uses item without a #")
+			.withMessageNotContaining("LockKeyRoot")
+			.satisfies((ex) -> assertThat(ex.getAction()).contains(suggestion));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "#{method.name}:#{args[0]}", "'a' + targetClass.name + target.tenant", "#item.![id]",
+			"#item[key]", "#item.?[id > 0].size() + 1" })
+	void acceptsBareNameThatIsNotParameter(String key) {
+		assertThatNoException().isThrownBy(() -> parse(key));
+	}
+
+	private LockKeyExpression parse(String key) {
+		return LockKeyExpression.parse(key,
+				new AnnotatedMethod(this.method, this.method, new MethodDescription(this.method)));
 	}
 
 	private static List<Object> arguments(FuzzInput garbage) {
