@@ -89,7 +89,8 @@ final class UnknownProperties {
 				if (!(source.getUnderlyingSource() instanceof PropertySource<?> underlying
 						&& UNCHECKED.contains(underlying.getName()))) {
 					throw new RedlockConfigurationException("Unknown property " + name + origin(name, source) + ".",
-							suggestion(name, i, type) + "Correct the name or remove the property.");
+							isNodeSetting(name, i, type) ? nodeSettingAdvice(name, i)
+									: suggestion(name, i, type) + "Correct the name or remove the property.");
 				}
 				warnAboutLockSetting(name, source);
 				return;
@@ -126,6 +127,19 @@ final class UnknownProperties {
 		return Stream.of(type.getRecordComponents())
 			.anyMatch((component) -> StringUtils.startsWithIgnoreCase(path, component.getName())
 					&& isSetting(component.getType(), path.substring(component.getName().length())));
+	}
+
+	/** Return whether a setting of a node, such as its password, is next to the list. */
+	private static boolean isNodeSetting(ConfigurationPropertyName name, int index, ResolvableType type) {
+		return (type.toClass() == RedlockProperties.class || type.toClass() == RedlockProperties.NodeSet.class)
+				&& member(ResolvableType.forClass(RedlockProperties.Node.class), name, index) != null;
+	}
+
+	private static String nodeSettingAdvice(ConfigurationPropertyName name, int index) {
+		String setting = name.subName(index).toString();
+		return "Set it for each node, as in " + name.chop(index) + ".nodes[0]." + setting
+				+ (isSetting(RedlockProperties.Credentials.class, setting)
+						? ", or as redlock.credentials.<node name>." + setting + "." : ".");
 	}
 
 	/**

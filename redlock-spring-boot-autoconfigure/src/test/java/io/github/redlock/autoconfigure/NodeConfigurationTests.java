@@ -116,6 +116,15 @@ class NodeConfigurationTests {
 				"Did you mean " + suggestion + "?");
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "redlock.password,redlock.nodes[0].password",
+			"redlock.password,redlock.credentials.<node name>.password",
+			"redlock.ssl.enabled,redlock.nodes[0].ssl.enabled",
+			"redlock.sets.more.host,redlock.sets.more.nodes[0].host" })
+	void namesPropertyOfNodeForMisplacedSetting(String misplaced, String suggestion) {
+		assertRejected(this.runner.withPropertyValues("redlock.nodes[0].host=a", misplaced + "=1"), suggestion);
+	}
+
 	@Test
 	void rejectsEnvironmentVariableThatShadowsNodeListOfSet() {
 		assertRejected(
