@@ -24,9 +24,11 @@ import org.springframework.scheduling.config.TaskSchedulerRouter;
 
 /**
  * Wraps the scheduler in a {@link CronScheduler} if the application uses
- * {@code @ScheduledLock}, and fails the startup if a task relies on that in vain. As a
- * configurer, it follows those of the application. As a listener, it follows the
- * scheduling of the tasks.
+ * {@code @ScheduledLock}. If the scheduler cannot be wrapped, no scheduled time is
+ * reserved, so the startup fails for a task without {@code holdAtLeast}.
+ * <p>
+ * This configurer runs after the application's own configurers, so that it wraps their
+ * scheduler. Once the context is refreshed, it checks that none has replaced the wrapper.
  */
 final class ScheduledLockConfigurer implements SchedulingConfigurer, ApplicationListener<ContextRefreshedEvent> {
 
@@ -52,7 +54,7 @@ final class ScheduledLockConfigurer implements SchedulingConfigurer, Application
 	@Override
 	public void configureTasks(ScheduledTaskRegistrar registrar) {
 		if (!this.validator.hasScheduledLocks()) {
-			this.validator.requireHoldAtLeast("the class of its bean was unknown at startup",
+			this.validator.requireHoldAtLeastOfLaterBeans("the class of its bean was unknown at startup",
 					"Declare that class as the return type of the @Bean method");
 			return;
 		}
@@ -99,6 +101,8 @@ final class ScheduledLockConfigurer implements SchedulingConfigurer, Application
 			this.validator.requireHoldAtLeast("a SchedulingConfigurer has replaced or removed the scheduler",
 					"Let that configurer set a scheduler, and annotate it with @Order(0)");
 		}
+		// Each child context publishes its own refresh to this listener.
+		this.registrar = null;
 	}
 
 }
