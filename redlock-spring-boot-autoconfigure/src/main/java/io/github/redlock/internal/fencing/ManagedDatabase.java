@@ -76,7 +76,7 @@ public final class ManagedDatabase {
 	/** Return the fencing table, or {@code null} if this database does not have one. */
 	@Nullable FencingTable fencingTable() {
 		FencingTable table = (this.table != null) ? this.table.get() : null;
-		return (table != null && table.isIn(this.dataSource)) ? table : null;
+		return (table != null && table.dataSource().equals(this.dataSource)) ? table : null;
 	}
 
 	/**
