@@ -363,7 +363,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	private void confirm(VotingRound won) {
 		this.confirmedAt = won.start;
 		// Readers that share a lease can extend it with different TTLs.
-		if (this.settings.maxHolders() != LockRequest.SHARED) {
+		if (!this.settings.isRead()) {
 			this.lease.confirm(this.confirmedAt);
 		}
 		this.ttl = won.request.ttl();
