@@ -25,6 +25,7 @@ import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.ManualScheduler;
+import io.github.redlock.support.SecondProxyCreator;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -36,14 +37,12 @@ import reactor.core.publisher.Mono;
 
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.NotReadablePropertyException;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
@@ -293,17 +292,6 @@ class ScheduledTimeTests {
 	@EnableAsync
 	@ImportAutoConfiguration(DistributedLockAutoConfiguration.class)
 	static class Application {
-
-	}
-
-	static class SecondProxyCreator {
-
-		@Bean
-		static DefaultAdvisorAutoProxyCreator creator() {
-			DefaultAdvisorAutoProxyCreator creator = new DefaultAdvisorAutoProxyCreator();
-			creator.setProxyTargetClass(true);
-			return creator;
-		}
 
 	}
 
