@@ -29,10 +29,15 @@ import org.springframework.core.annotation.AliasFor;
  * <p>
  * This annotation is a composed {@link DistributedLock} that skips the method without
  * waiting if another instance holds the lock. If too few Redis nodes are available, a
- * {@link io.github.redlock.NoQuorumException} is thrown instead. {@code @ScheduledLock}
- * can be combined with {@code @DistributedLock} on the same method. Its attributes have
- * the same names and formats as those of {@code @DistributedLock}, and all strings
- * support <code>${...}</code> placeholders.
+ * {@link io.github.redlock.NoQuorumException} is thrown instead. The first
+ * {@code @ScheduledLock} call of a cron execution retries before it throws, unless its
+ * method returns a future or a publisher. The retries end 10 seconds after the scheduled
+ * time, or after a tenth of the task's interval or {@code redlock.fail-fast-after} if
+ * that is shorter. An interrupt also ends them.
+ * <p>
+ * {@code @ScheduledLock} can be combined with {@code @DistributedLock} on the same
+ * method. Its attributes have the same names and formats as those of
+ * {@code @DistributedLock}, and all strings support <code>${...}</code> placeholders.
  *
  * @since 1.0.0
  */

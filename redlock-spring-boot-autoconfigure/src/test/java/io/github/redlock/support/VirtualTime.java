@@ -90,6 +90,13 @@ public final class VirtualTime implements TimeSource {
 	}
 
 	@Override
+	public void sleep(long nanos) throws InterruptedException {
+		boolean[] elapsed = new boolean[1];
+		schedule(nanos, () -> elapsed[0] = true);
+		awaitUntil(() -> elapsed[0]);
+	}
+
+	@Override
 	public void wake(Thread thread) {
 		// No wake-up is needed, because awaitUntil() checks the condition after each
 		// task.

@@ -6,6 +6,7 @@
 package io.github.redlock.internal.concurrent;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -43,6 +44,14 @@ public interface TimeSource extends Awaiter, Executor {
 	 */
 	default Cancellable scheduleForWaiter(long delayNanos, Runnable task) {
 		return schedule(delayNanos, task);
+	}
+
+	/**
+	 * Block the calling thread. Unlike a wait for a {@linkplain #schedule timer}, this
+	 * also ends if the client is closed in the meantime.
+	 */
+	default void sleep(long nanos) throws InterruptedException {
+		TimeUnit.NANOSECONDS.sleep(nanos);
 	}
 
 	/**

@@ -8,8 +8,10 @@ package io.github.redlock.internal.aop.cron;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.github.redlock.internal.reservation.Reservations;
 import io.github.redlock.internal.reservation.ScheduledTime;
@@ -35,6 +37,11 @@ public final class CronExecution {
 
 	/** Stands for the next interval if an expression is too rare for Spring's search. */
 	private static final Duration NEVER = Duration.ofDays(366);
+
+	/** Long enough for a restart of Redis or a planned failover. */
+	private static final Duration MAX_RETRY_TIME = Duration.ofSeconds(10);
+
+	private final AtomicBoolean called = new AtomicBoolean();
 
 	private final Reservations.Execution reserved = new Reservations.Execution();
 
@@ -89,6 +96,31 @@ public final class CronExecution {
 				: this.task;
 		return reservations.request(this.reserved, task, new ScheduledTime(due, next(due).plus(CLOCK_MARGIN), now),
 				claim.resources(), claim.options());
+	}
+
+	/**
+	 * Record a {@code @ScheduledLock} call. Only the first call of an execution may
+	 * retry. If Redis restarted without its data in the middle of a loop over tenants, a
+	 * later call would find no reservations, and repeat the work of other instances.
+	 * @return whether this is the first call
+	 */
+	public boolean recordCall() {
+		return !this.called.getAndSet(true);
+	}
+
+	/**
+	 * Return how much longer this execution may wait for a quorum. The limit of a tenth
+	 * of the interval leaves the scheduler's threads to other tasks during a long outage.
+	 * It counts from the scheduled time, so that tasks that are due together do not wait
+	 * one after the other.
+	 */
+	Duration timeLeftForRetries(@Nullable Duration failFastAfter) {
+		Duration limit = Collections
+			.min(List.of(MAX_RETRY_TIME, Duration.between(this.planned, next(this.planned)).dividedBy(10),
+					Objects.requireNonNullElse(failFastAfter, MAX_RETRY_TIME)));
+		Duration late = Duration.between(this.planned, this.clock.instant());
+		// A clock that was set back must not lengthen the wait.
+		return late.isNegative() ? limit : limit.minus(late);
 	}
 
 	/**

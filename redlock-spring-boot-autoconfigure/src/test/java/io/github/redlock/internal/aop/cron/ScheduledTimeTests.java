@@ -8,28 +8,40 @@ package io.github.redlock.internal.aop.cron;
 import java.lang.reflect.InaccessibleObjectException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeLockNode;
+import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.ManualScheduler;
 import io.github.redlock.support.SecondProxyCreator;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.ObservationView;
+import io.micrometer.observation.tck.TestObservationRegistry;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.MockedConstruction;
@@ -43,6 +55,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
@@ -73,13 +86,25 @@ class ScheduledTimeTests {
 
 	private final Work work = new Work();
 
+	private Consumer<Redlock.Builder> customizer = (builder) -> {
+	};
+
 	private Instance start(Class<?>... beans) {
 		return start(Duration.ZERO, beans);
 	}
 
 	private Instance start(Duration ahead, Class<?>... beans) {
-		ManualScheduler scheduler = new ManualScheduler(() -> START.plus(this.cluster.time().elapsed()).plus(ahead));
-		DefaultRedlock redlock = this.cluster.client((builder) -> builder.listener(this.recorder));
+		return start(() -> now().plus(ahead), beans);
+	}
+
+	private Instant now() {
+		return START.plus(this.cluster.time().elapsed());
+	}
+
+	private Instance start(InstantSource clock, Class<?>... beans) {
+		ManualScheduler scheduler = new ManualScheduler(clock);
+		DefaultRedlock redlock = this.cluster
+			.client((builder) -> this.customizer.accept(builder.listener(this.recorder)));
 		AnnotationConfigApplicationContext context = this.opened.add(new AnnotationConfigApplicationContext());
 		context.registerBean(Redlock.class, () -> redlock);
 		context.registerBean(TaskScheduler.class, () -> scheduler);
@@ -96,7 +121,7 @@ class ScheduledTimeTests {
 	 */
 	private void at(String time, Instance... instances) {
 		Instant target = Instant.parse("2026-01-01T" + time + "Z");
-		this.cluster.time().advance(Duration.between(START.plus(this.cluster.time().elapsed()), target));
+		this.cluster.time().advance(Duration.between(now(), target));
 		for (Instance instance : instances) {
 			instance.scheduler.runDueTasks();
 			this.cluster.time().advance(Duration.ofMillis(10));
@@ -285,6 +310,223 @@ class ScheduledTimeTests {
 				new InaccessibleObjectException());
 	}
 
+	@Nested
+	class Outages {
+
+		private final FakeCluster cluster = ScheduledTimeTests.this.cluster;
+
+		private final Work work = ScheduledTimeTests.this.work;
+
+		private void refuse(boolean refuse) {
+			this.cluster.nodes().forEach((node) -> node.refuse(refuse));
+		}
+
+		private void after(Duration delay, Runnable action) {
+			this.cluster.time().schedule(delay.toNanos(), action);
+		}
+
+		private void refuseFor(Duration outage) {
+			refuse(true);
+			after(outage, () -> refuse(false));
+		}
+
+		/** Run a task that must fail, and return how long it has taken. */
+		private Duration timeToFail(Runnable task) {
+			Instant start = now();
+			assertThatExceptionOfType(NoQuorumException.class).isThrownBy(task::run);
+			return Duration.between(start, now());
+		}
+
+		private void assertEndsAt(Duration limit, Duration actual) {
+			assertThat(actual).isBetween(limit.minusMillis(300), limit.plusMillis(10));
+		}
+
+		private int countFailures() {
+			this.cluster.time().advance(Duration.ofMillis(10));
+			return ScheduledTimeTests.this.recorder.events("acquireFailed").size();
+		}
+
+		@ParameterizedTest
+		@ValueSource(classes = { Job.class, AsyncJob.class, TwoPermits.class })
+		void runsAfterShortOutageAndWarnsOnce(Class<?> job) {
+			Instance instance = start(job);
+			at("01:00:00");
+			refuseFor(Duration.ofSeconds(4));
+			assertThat(LogCapture.during(() -> {
+				instance.scheduler.runDueTasks();
+				this.cluster.time().advance(Duration.ofSeconds(20));
+			})).filteredOn((warning) -> warning.contains("waiting for a quorum")).hasSize(1);
+			assertThat(this.work.runs).hasSize(1);
+		}
+
+		@Test
+		void runsOnceAfterStallThatExecutesAbandonedRequests() {
+			Instance first = start(Job.class);
+			Instance late = start(Job.class);
+			at("01:00:00");
+			this.cluster.nodes().forEach(FakeLockNode::freeze);
+			after(Duration.ofSeconds(3), () -> this.cluster.nodes().forEach(FakeLockNode::thaw));
+			first.scheduler.runDueTasks();
+			at("01:01:00", late);
+			assertThat(this.work.runs).hasSize(1);
+		}
+
+		@Test
+		void retriesIfOutageBeginsAfterReservation() {
+			Instance instance = start(Job.class);
+			at("01:00:00");
+			this.cluster.nodes().forEach((node) -> node.latency(Duration.ofMillis(1), Duration.ofMillis(1)));
+			AtomicBoolean reserved = new AtomicBoolean();
+			whenReserved(() -> {
+				reserved.set(true);
+				refuseFor(Duration.ofSeconds(2));
+			});
+			instance.scheduler.runDueTasks();
+			assertThat(reserved).isTrue();
+			assertThat(countFailures()).isPositive();
+			assertThat(this.work.runs).hasSize(1);
+		}
+
+		private void whenReserved(Runnable action) {
+			after(Duration.ofNanos(100_000), () -> {
+				if (reservations().isEmpty()) {
+					whenReserved(action);
+				}
+				else {
+					action.run();
+				}
+			});
+		}
+
+		@Test
+		void retrySkipsTimeThatAnotherInstanceHasRun() {
+			Instance first = start(Job.class);
+			Instance waiting = start(Job.class);
+			at("01:00:00", first);
+			refuseFor(Duration.ofSeconds(2));
+			waiting.scheduler.runDueTasks();
+			assertThat(this.work.runs).hasSize(1);
+		}
+
+		@Test
+		void contentionIsSkippedWithoutRetryOrWarning() {
+			Instance first = start(Job.class);
+			Instance second = start(Job.class);
+			assertThat(LogCapture.during(() -> at("01:00:00", first, second))).isEmpty();
+			assertThat(countFailures()).isOne();
+		}
+
+		@ParameterizedTest
+		@CsvSource({ "01:00:00, PT10S", "01:00:06, PT4S" })
+		void retriesEndTenSecondsAfterScheduledTime(String start, Duration expected) {
+			Instance instance = start(Job.class);
+			at(start);
+			refuse(true);
+			assertEndsAt(expected, timeToFail(instance.scheduler::runDueTasks));
+		}
+
+		@Test
+		void retriesEndAfterTenthOfInterval() {
+			Instance instance = start(FrequentJob.class);
+			at("00:59:20");
+			refuse(true);
+			assertEndsAt(Duration.ofSeconds(2), timeToFail(instance.scheduler::runDueTasks));
+		}
+
+		@Test
+		void retriesEndAtFailFastLimit() {
+			ScheduledTimeTests.this.customizer = (builder) -> builder
+				.defaultOptions(LockOptions.builder().failFastAfter(Duration.ofSeconds(3)).build());
+			Instance instance = start(Job.class);
+			at("01:00:00");
+			refuse(true);
+			assertEndsAt(Duration.ofSeconds(3), timeToFail(instance.scheduler::runDueTasks));
+		}
+
+		@ParameterizedTest
+		@ValueSource(ints = { 0, 30 })
+		void retriesEndAlthoughClockStandsStill(int secondsSetBack) {
+			AtomicReference<Instant> clock = new AtomicReference<>(START);
+			Instance instance = start(clock::get, Job.class);
+			clock.set(START.plusSeconds(60));
+			after(Duration.ZERO, () -> clock.set(clock.get().minusSeconds(secondsSetBack)));
+			refuse(true);
+			assertEndsAt(Duration.ofSeconds(10), timeToFail(instance.scheduler::runDueTasks));
+		}
+
+		@Test
+		void interruptEndsRetriesWithLastException() {
+			Instance instance = start(Job.class);
+			at("01:00:00");
+			refuse(true);
+			after(Duration.ofSeconds(1), Thread.currentThread()::interrupt);
+			Duration taken = timeToFail(instance.scheduler::runDueTasks);
+			assertThat(Thread.interrupted()).isTrue();
+			assertThat(taken).isLessThan(Duration.ofMillis(1100));
+		}
+
+		@Test
+		void laterCallOfExecutionDoesNotRetry() {
+			Instance instance = start(Repeating.class, Importer.class);
+			at("01:00:00");
+			this.work.during = (name) -> refuse(name.equals("pause"));
+			timeToFail(instance.scheduler::runDueTasks);
+			assertThat(countFailures()).isOne();
+		}
+
+		@Test
+		void manualCallDoesNotRetry() {
+			Instance instance = start(Job.class);
+			refuse(true);
+			timeToFail(instance.context.getBean(Job.class)::run);
+			assertThat(countFailures()).isOne();
+		}
+
+		@Test
+		void methodThatHasStartedIsNotRepeated() {
+			Instance instance = start(Job.class);
+			at("01:00:00");
+			this.work.during = (name) -> {
+				refuseFor(Duration.ofSeconds(1));
+				instance.redlock.tryAcquire("other");
+			};
+			timeToFail(instance.scheduler::runDueTasks);
+			assertThat(this.work.runs).hasSize(1);
+		}
+
+		@Test
+		void lockOfAnotherAnnotationIsNotRetried() {
+			Instance instance = start(JobWithSecondLock.class, UnavailableNodes.class);
+			at("01:00:00");
+			assertThat(LogCapture.during(() -> timeToFail(instance.scheduler::runDueTasks)))
+				.noneMatch((warning) -> warning.contains("waiting for a quorum"));
+		}
+
+		@ParameterizedTest
+		@ValueSource(classes = { FutureJob.class, AsyncFutureJob.class, MonoJob.class })
+		void methodThatReturnsFutureOrPublisherDoesNotRetry(Class<?> job) {
+			Instance instance = start(job);
+			at("01:00:00");
+			refuseFor(Duration.ofSeconds(2));
+			instance.scheduler.runDueTasks();
+			at("01:01:00");
+			assertThat(countFailures()).isOne();
+			assertThat(this.work.runs).isEmpty();
+		}
+
+		@Test
+		void eachAttemptHasItsOwnObservation() {
+			Instance instance = start(Job.class, Observations.class);
+			at("01:00:00");
+			refuseFor(Duration.ofSeconds(2));
+			instance.scheduler.runDueTasks();
+			assertThat(instance.context.getBean(Observations.class).parents).hasSize(countFailures() + 1)
+				.hasSizeGreaterThan(2)
+				.noneMatch((parent) -> parent != null && "redlock.section".equals(parent.getContextView().getName()));
+		}
+
+	}
+
 	private record Instance(ApplicationContext context, ManualScheduler scheduler, DefaultRedlock redlock) {
 	}
 
@@ -364,6 +606,67 @@ class ScheduledTimeTests {
 		public Future<String> run() {
 			this.work.run("job");
 			return CompletableFuture.completedFuture("done");
+		}
+
+	}
+
+	static class AsyncFutureJob extends Task {
+
+		@Async
+		@Scheduled(cron = HOURLY)
+		@ScheduledLock(name = "job")
+		public Future<String> run() {
+			this.work.run("job");
+			return CompletableFuture.completedFuture("done");
+		}
+
+	}
+
+	static class FrequentJob extends Task {
+
+		@Scheduled(cron = "*/20 * * * * *")
+		@ScheduledLock(name = "job")
+		public void run() {
+			this.work.run("job");
+		}
+
+	}
+
+	static class JobWithSecondLock extends Task {
+
+		@Scheduled(cron = HOURLY)
+		@ScheduledLock(name = "job")
+		@DistributedLock(name = "other", redlock = "unavailable", waitTime = 0)
+		public void run() {
+			this.work.run("job");
+		}
+
+	}
+
+	static class UnavailableNodes {
+
+		@Bean(defaultCandidate = false)
+		Redlock unavailable() {
+			FakeCluster other = new FakeCluster(1);
+			other.node(0).refuse(true);
+			return other.client();
+		}
+
+	}
+
+	/** Records the parent of each observation. */
+	static class Observations {
+
+		private final List<ObservationView> parents = new ArrayList<>();
+
+		@Bean
+		ObservationRegistry registry() {
+			ObservationRegistry registry = TestObservationRegistry.create();
+			registry.observationConfig().observationFilter((context) -> {
+				this.parents.add(context.getParentObservation());
+				return context;
+			});
+			return registry;
 		}
 
 	}
