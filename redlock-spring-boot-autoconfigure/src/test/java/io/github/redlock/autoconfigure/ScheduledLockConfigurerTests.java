@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.internal.aop.cron.CronExecution;
+import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.ManualScheduler;
 import io.micrometer.observation.tck.TestObservationRegistry;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -48,6 +49,7 @@ import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
@@ -152,6 +154,15 @@ class ScheduledLockConfigurerTests {
 				.withStackTraceContaining("return type");
 			assertThat(context.getBean(ScheduledTaskHolder.class).getScheduledTasks()).hasSize(1);
 		});
+	}
+
+	@Test
+	void doesNotWarnAboutRescheduledTaskWhoseHoldIsProperty() {
+		this.runner.withPropertyValues("redlock.locks.job.hold-at-least=1m")
+			.withBean(Job.class)
+			.run((context) -> assertThat(
+					LogCapture.during(() -> assertThatIllegalStateException().isThrownBy(runnableOf(context)::run)))
+				.noneMatch((warning) -> warning.contains("no scheduled time")));
 	}
 
 	@Test

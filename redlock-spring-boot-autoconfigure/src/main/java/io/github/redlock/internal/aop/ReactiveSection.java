@@ -95,11 +95,15 @@ final class ReactiveSection {
 		return adapter.fromPublisher(adapter.isMultiValue() ? locked : locked.singleOrEmpty());
 	}
 
-	/** Store the current {@link CronExecution} of each subscriber in its context. */
-	static Object attachCronExecution(Method method, Object result) {
+	/**
+	 * Store the current {@link CronExecution} of each subscriber in its context.
+	 * @param onSubscribe runs on the thread of each subscriber
+	 */
+	static Object attachCronExecution(Method method, Object result, Runnable onSubscribe) {
 		ReactiveAdapter adapter = adapter(method);
 		Flux<Object> attached = Flux.from(adapter.<Object>toPublisher(result))
-			.contextWrite((context) -> context.putNonNull(CronExecution.class, CronExecution.current()));
+			.contextWrite((context) -> context.putNonNull(CronExecution.class, CronExecution.current()))
+			.doFirst(onSubscribe);
 		return adapter.fromPublisher(adapter.isMultiValue() ? attached : attached.singleOrEmpty());
 	}
 

@@ -61,6 +61,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import org.springframework.util.ClassUtils;
 
@@ -308,6 +309,40 @@ class ScheduledTimeTests {
 	static Stream<RuntimeException> reservesTimeIfMethodOfTaskCannotBeFound() {
 		return Stream.of(new NotReadablePropertyException(Runnable.class, "runnable"),
 				new InaccessibleObjectException());
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { Job.class, AsyncJob.class, FutureJob.class, MonoJob.class })
+	void warnsOnceIfApplicationRunsTaskWithoutItsTrigger(Class<?> job) {
+		Instance instance = start(job);
+		assertThat(LogCapture.during(() -> runWithoutTrigger(instance))).singleElement()
+			.asString()
+			.contains(job.getName(), "no scheduled time to reserve", "holdAtLeast");
+		assertThat(this.work.runs).hasSize(2);
+	}
+
+	private void runWithoutTrigger(Instance instance) {
+		for (int i = 0; i < 2; i++) {
+			instance.context.getBean(ScheduledTaskHolder.class)
+				.getScheduledTasks()
+				.forEach((task) -> task.getTask().getRunnable().run());
+			this.cluster.time().advance(Duration.ofSeconds(1));
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { Job.class, AsyncJob.class, FutureJob.class, MonoJob.class })
+	void doesNotWarnAboutTaskWithScheduledTime(Class<?> job) {
+		assertThat(LogCapture.during(() -> at("01:00:00", start(job)))).isEmpty();
+		assertThat(this.work.runs).hasSize(1);
+	}
+
+	@Test
+	void doesNotWarnAboutManualCallOrTaskWithHold() {
+		assertThat(LogCapture.during(() -> {
+			start(Job.class).context.getBean(Job.class).run();
+			runWithoutTrigger(start(HeldJob.class));
+		})).isEmpty();
 	}
 
 	@Nested
