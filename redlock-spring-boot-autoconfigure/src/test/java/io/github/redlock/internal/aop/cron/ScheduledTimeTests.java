@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import ch.qos.logback.classic.Level;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.NoQuorumException;
@@ -343,6 +344,21 @@ class ScheduledTimeTests {
 			start(Job.class).context.getBean(Job.class).run();
 			runWithoutTrigger(start(HeldJob.class));
 		})).isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { Job.class, FutureJob.class, MonoJob.class })
+	void logsReasonOfEachSkip(Class<?> job) {
+		Instance first = start(job);
+		Instance second = start(job);
+		assertThat(LogCapture.during(Level.DEBUG, () -> {
+			at("01:00:00", first, second);
+			first.redlock.acquire("job", Duration.ofHours(2));
+			at("02:00:00", second);
+		})).filteredOn((message) -> message.startsWith("Skipping " + job.getName()))
+			.satisfiesExactly(
+					(taken) -> assertThat(taken).contains("[job], because its scheduled time is already taken"),
+					(held) -> assertThat(held).contains("[job], because its lock is held"));
 	}
 
 	@Nested
