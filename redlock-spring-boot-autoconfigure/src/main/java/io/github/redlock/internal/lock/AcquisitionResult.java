@@ -50,6 +50,9 @@ public class AcquisitionResult {
 
 	private List<VotingRound> rounds = List.of();
 
+	/** The last round that was logged. A call can still fail after that round. */
+	private @Nullable VotingRound logged;
+
 	/** The time at which the caller first had to wait or retry, if it had to. */
 	private @Nullable Long contendedAt;
 
@@ -83,8 +86,15 @@ public class AcquisitionResult {
 	}
 
 	void attemptFailed(VotingRound round, long now) {
-		logger.debug("An attempt to lock {} failed: {}", this.resources, round);
+		logFailure(round);
 		markContended(now);
+	}
+
+	private void logFailure(VotingRound round) {
+		if (round != this.logged) {
+			this.logged = round;
+			logger.debug("An attempt to lock {} failed: {}", this.resources, round);
+		}
 	}
 
 	void markContended(long now) {
@@ -115,6 +125,9 @@ public class AcquisitionResult {
 	void fail(AcquisitionFailure failure) {
 		this.failure = failure;
 		this.failedAfter = elapsed();
+		if (this.lock == null && !this.rounds.isEmpty()) {
+			logFailure(this.rounds.get(this.rounds.size() - 1));
+		}
 	}
 
 	/** Release an acquired lock that the caller no longer wants, and fail instead. */
