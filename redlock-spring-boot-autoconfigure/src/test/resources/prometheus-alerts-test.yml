@@ -152,3 +152,53 @@ tests:
         exp_samples:
           - labels: '{job="shop", set="redlock", name="nightly-report"}'
             value: 28860
+
+  - name: A job that has never run is reported
+    interval: 1h
+    input_series:
+      - series: redlock_hold_seconds_max{job="shop", instance="a", set="redlock", name="import"}
+        values: 0 9 0x30
+    promql_expr_test:
+      - expr: &missed absent(max_over_time(redlock_hold_seconds_max{name="nightly-report"}[25h]) > 0)
+        eval_time: 26h
+        exp_samples:
+          - labels: '{}'
+            value: 1
+
+  - name: The first run after a restart counts, and a missed run is reported
+    interval: 1h
+    input_series:
+      - series: redlock_hold_seconds_max{job="shop", instance="a", set="redlock", name="nightly-report"}
+        values: _ _ _ 90 0x10 stale _x11 90 0x30
+    promql_expr_test:
+      - expr: *missed
+        eval_time: 26h
+      - expr: *missed
+        eval_time: 30h
+      - expr: *missed
+        eval_time: 51h
+      - expr: *missed
+        eval_time: 53h
+        exp_samples:
+          - labels: '{}'
+            value: 1
+
+  - name: Runs may alternate between instances
+    interval: 1h
+    input_series:
+      - series: redlock_hold_seconds_max{job="shop", instance="a", set="redlock", name="nightly-report"}
+        values: _ _ _ 90 0x46 90 0x30
+      - series: redlock_hold_seconds_max{job="shop", instance="b", set="redlock", name="nightly-report"}
+        values: _x27 90 0x50
+    promql_expr_test:
+      - expr: *missed
+        eval_time: 26h
+      - expr: *missed
+        eval_time: 40h
+      - expr: *missed
+        eval_time: 60h
+      - expr: *missed
+        eval_time: 77h
+        exp_samples:
+          - labels: '{}'
+            value: 1
