@@ -9,6 +9,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.support.FuzzInput;
@@ -85,6 +86,18 @@ class BadKeyExpressionTests {
 			"#item[key]", "#item.?[id > 0].size() + 1" })
 	void acceptsBareNameThatIsNotParameter(String key) {
 		assertThatNoException().isThrownBy(() -> parse(key));
+	}
+
+	@Test
+	void readsPropertyOfEachArgumentClass() {
+		record Order(long id) {
+		}
+		record Invoice(String id) {
+		}
+		LockKeyExpression key = parse("#item.id");
+		assertThat(Stream.of(new Order(1), new Invoice("a"), new Order(2))
+			.flatMap((item) -> key.evaluate(invocation(item), new DefaultListableBeanFactory()).stream()))
+			.containsExactly("1", "a", "2");
 	}
 
 	private LockKeyExpression parse(String key) {
