@@ -6,7 +6,10 @@
 package io.github.redlock.docs;
 
 import java.lang.reflect.Method;
+import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,8 +39,9 @@ import org.springframework.util.ObjectUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 
-/** Runs the examples of the annotation guide. */
+/** Runs the examples of the guides on the annotation and on asynchronous code. */
 @SpringJUnitConfig({ AopAutoConfiguration.class, AnnotationGuideTests.Examples.class,
 		AnnotationGuideTests.Recorder.class, CoroutineReservations.class })
 @AutoConfigureRedlock
@@ -66,7 +70,6 @@ class AnnotationGuideTests {
 			.lines()
 			.stream()
 			.dropWhile((line) -> !line.equals("## Attributes"))
-			.takeWhile((line) -> !line.equals("## Keys"))
 			.filter((line) -> line.startsWith("| `"))
 			.map((line) -> line.split("\\|"))
 			.forEach((cells) -> Stream.of(cells[1].split(","))
@@ -98,6 +101,28 @@ class AnnotationGuideTests {
 		assertThat(this.examples.recordKey(new Seat("opera", 7))).containsExactly("seat:opera,7");
 		assertThat(this.examples.collection(List.of(1, 2))).containsExactly("item:1", "item:2");
 		assertThatIllegalArgumentException().isThrownBy(() -> this.examples.collection(List.of()));
+	}
+
+	@Test
+	void javaFormOfEachConvertedKeyGivesSameResource() {
+		Seat seat = new Seat("opera", 7);
+		BigDecimal amount = new BigDecimal("1.50");
+		OffsetDateTime time = OffsetDateTime.parse("2026-03-01T13:00:00+01:00");
+		ChronoUnit status = ChronoUnit.DAYS;
+		assertThat(this.examples.any(seat)).containsExactly(seat.show() + "," + seat.number());
+		assertThat(this.examples.any(amount)).containsExactly(amount.stripTrailingZeros().toPlainString());
+		assertThat(this.examples.any(time)).containsExactly("" + time.toInstant());
+		assertThat(this.examples.any(status)).containsExactly(status.name()).doesNotContain(status.toString());
+	}
+
+	@Test
+	void holdsLockUntilFutureCompletes() {
+		CompletableFuture<Void> payment = this.examples.payAsync(new Order("42"));
+		await().until(() -> this.locks.isHeld("order:42"));
+		assertThat(payment).isNotDone();
+		this.recorder.charged.complete(null);
+		assertThat(payment).succeedsWithin(Duration.ofSeconds(20));
+		assertThat(this.locks.isHeld("order:42")).isFalse();
 	}
 
 	@Test
@@ -211,6 +236,16 @@ class AnnotationGuideTests {
 			return ReactiveCurrentLock.get().flatMap((lock) -> this.seats.reserveReactively(seat, lock.fencingToken()));
 		}
 
+		@DistributedLock(name = "order", key = "#order.id", waitTimeString = "5s")
+		public CompletableFuture<Void> payAsync(Order order) {
+			return this.payments.chargeAsync(order);
+		}
+
+		@DistributedLock(key = "#key")
+		public List<String> any(Object key) {
+			return CurrentLock.get().resources();
+		}
+
 		@DistributedLock("report")
 		public List<String> literal() {
 			return CurrentLock.get().resources();
@@ -241,7 +276,13 @@ class AnnotationGuideTests {
 
 		private final List<String> resources = new ArrayList<>();
 
+		private final CompletableFuture<Void> charged = new CompletableFuture<>();
+
 		private Runnable afterCharge;
+
+		CompletableFuture<Void> chargeAsync(Object order) {
+			return this.charged;
+		}
 
 		void charge(Object order) {
 			this.resources.addAll(CurrentLock.get().resources());

@@ -7,6 +7,7 @@ package io.github.redlock.docs;
 
 import java.util.List;
 
+import io.github.redlock.CurrentLock;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.test.AutoConfigureRedlock;
@@ -20,7 +21,10 @@ import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willAnswer;
+import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.times;
 
 /** Runs the examples of the scheduled task guide. */
@@ -42,8 +46,38 @@ class ScheduledTaskGuideTests {
 	}
 
 	@Test
+	void jobWithFixedRateIsSkippedUntilItsLockIsFreed(@Autowired InMemoryLocks locks) {
+		this.tasks.synchronizeInventory();
+		this.tasks.synchronizeInventory();
+		then(this.work).should().synchronize();
+		locks.free("inventory-sync");
+		this.tasks.synchronizeInventory();
+		then(this.work).should(times(2)).synchronize();
+	}
+
+	@Test
+	void jobWithLimitRuns() {
+		this.tasks.cleanUp();
+		then(this.work).should().deleteExpired();
+	}
+
+	@Test
+	void unitTestSatisfiesAssertionOfJob() {
+		Work asserting = mock();
+		willAnswer((call) -> {
+			CurrentLock.assertLocked("nightly-report");
+			return null;
+		}).given(asserting).create();
+		Tasks job = new Tasks(asserting);
+		try (InMemoryLocks locks = InMemoryLocks.create()) {
+			locks.getRedlock().run("nightly-report", (lock) -> job.createReport());
+		}
+		assertThatIllegalStateException().isThrownBy(job::createReport);
+	}
+
+	@Test
 	void runsOncePerTenant() {
-		List.of("acme", "globex", "acme").forEach(this.tasks::importOrders);
+		new TenantLoop(this.tasks).importAllTenants();
 		then(this.work).should().run("acme");
 		then(this.work).should().run("globex");
 	}
@@ -61,6 +95,27 @@ class ScheduledTaskGuideTests {
 
 		void run(String tenant);
 
+		void synchronize();
+
+		void deleteExpired();
+
+	}
+
+	static class TenantLoop {
+
+		private final List<String> tenants = List.of("acme", "globex", "acme");
+
+		private final Tasks orderImport;
+
+		TenantLoop(Tasks tasks) {
+			this.orderImport = tasks;
+		}
+
+		@Scheduled(cron = "0 0 * * * *", zone = "UTC")
+		public void importAllTenants() {
+			this.tenants.forEach(this.orderImport::importOrders);
+		}
+
 	}
 
 	static class Tasks {
@@ -69,15 +124,30 @@ class ScheduledTaskGuideTests {
 
 		private final Work importer;
 
+		private final Work inventory;
+
 		Tasks(Work work) {
 			this.reports = work;
 			this.importer = work;
+			this.inventory = work;
 		}
 
 		@Scheduled(cron = "0 0 3 * * *", zone = "UTC")
-		@ScheduledLock(name = "nightly-report", maxHold = "2h")
+		@ScheduledLock(name = "nightly-report")
 		public void createReport() {
 			this.reports.create();
+		}
+
+		@Scheduled(fixedRateString = "5m")
+		@ScheduledLock(name = "inventory-sync", holdAtLeast = "285s")
+		public void synchronizeInventory() {
+			this.inventory.synchronize();
+		}
+
+		@Scheduled(cron = "0 0 * * * *", zone = "UTC")
+		@ScheduledLock(name = "cleanup", maxHold = "45m")
+		public void cleanUp() {
+			this.reports.deleteExpired();
 		}
 
 		@ScheduledLock(name = "import", key = "#tenant", holdAtLeast = "1m")

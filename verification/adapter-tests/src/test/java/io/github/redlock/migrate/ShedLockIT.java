@@ -131,6 +131,15 @@ class ShedLockIT extends AbstractMigrationIT {
 		}
 	}
 
+	private static LockProvider createOldProvider() {
+		return new OldProvider();
+	}
+
+	@Bean
+	LockProvider lockProvider(Redlock redlock) {
+		return bothProviders(createOldProvider(), new RedlockLockProvider(redlock));
+	}
+
 	private static LockProvider bothProviders(LockProvider old, LockProvider next) {
 		return (configuration) -> next.lock(configuration).flatMap((first) -> {
 			Optional<SimpleLock> second = Optional.empty();
@@ -164,6 +173,14 @@ class ShedLockIT extends AbstractMigrationIT {
 			return free ? Optional.of(() -> this.locked.remove(configuration.getName())) : Optional.empty();
 		}
 
+	}
+
+	@Test
+	void combinedProviderHoldsKeyOfScheduledLock() {
+		Redlock next = instance();
+		List<Boolean> acquired = new ArrayList<>();
+		run(lockProvider(instance()), () -> acquired.add(next.tryAcquire("job").isPresent()));
+		assertThat(acquired).containsExactly(false);
 	}
 
 	@Test
