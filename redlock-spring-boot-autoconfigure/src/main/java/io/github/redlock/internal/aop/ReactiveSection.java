@@ -80,7 +80,7 @@ final class ReactiveSection {
 		this.section = call.newSection(registry, context.getOrDefault(LockObservation.REACTOR_KEY, null),
 				context.getOrDefault(CronExecution.class, CronExecution.current()));
 		this.outer = context.<ScopeStack>getOrEmpty(ScopeStack.class).orElse(ScopeStack.EMPTY);
-		this.transaction = GuardedReactiveTransaction.current(context);
+		this.transaction = GuardedReactiveTransaction.findOrBegin(context);
 		this.kept = KeptLocks.find(context);
 	}
 

@@ -37,7 +37,7 @@ public final class LockWarnings {
 	 * rely on the expiry of that lease, which is renewed while it is kept.
 	 */
 	void keptLease(String label, List<String> resources) {
-		if (label.isEmpty() ? isNew(this.unlabeled, resources) : this.labels.add(label)) {
+		if (label.isEmpty() ? markReported(this.unlabeled, resources) : this.labels.add(label)) {
 			logger.warn(
 					"A transaction has kept the lease on {} for {} after its work ended. The transaction may just be long,"
 							+ " but it may also have been abandoned, or be waiting for a thread that needs this lock."
@@ -48,7 +48,7 @@ public final class LockWarnings {
 
 	/** Report a key that blocks a lock for good, which a skipped call would hide. */
 	void keyWithoutExpiry(List<String> resources) {
-		if (isNew(this.blocked, resources)) {
+		if (markReported(this.blocked, resources)) {
 			logger.warn(
 					"{} cannot be locked, because a Redis key of that name has no expiry. Delete the key on each"
 							+ " node, or change 'redlock.key-prefix' if it contains application data",
@@ -56,7 +56,7 @@ public final class LockWarnings {
 		}
 	}
 
-	private static boolean isNew(Set<List<String>> reported, List<String> resources) {
+	private static boolean markReported(Set<List<String>> reported, List<String> resources) {
 		return reported.size() < MAX_RESOURCES && reported.add(resources);
 	}
 

@@ -174,7 +174,7 @@ public final class Reservations {
 				entry.whenMade((reservation) -> reservation.prolong(this.scheduled.lifetime()));
 			}
 			if (!admitted) {
-				Reservations.this.acquirer.skip(resource, this.options,
+				Reservations.this.acquirer.failAsHeld(resource, this.options,
 						"another execution of this task has reserved the time " + this.scheduled.due());
 			}
 			return entry.made;

@@ -39,7 +39,7 @@ final class ExpiredLocks {
 
 	/** Unbind and end a running scope if its lock is lost, and remember the loss. */
 	void endIfLost(LockScope scope, String resource, Consumer<LockScope> unbind) {
-		LockLostException error = scope.findLoss();
+		LockLostException error = scope.detectLoss();
 		synchronized (this.losses) {
 			if (error != null && scope.stopRunning()) {
 				this.losses.push(new Loss(resource, String.valueOf(scope.tag()), String.valueOf(error.getMessage()),

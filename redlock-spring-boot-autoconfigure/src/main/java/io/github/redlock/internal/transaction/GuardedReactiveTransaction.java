@@ -79,11 +79,11 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	}
 
 	/** Return the guard of the transaction in a Reactor context, if there is one. */
-	public static @Nullable GuardedReactiveTransaction current(ContextView context) {
-		return current(context, Warnings.WITHOUT_CONTEXT);
+	public static @Nullable GuardedReactiveTransaction findOrBegin(ContextView context) {
+		return findOrBegin(context, Warnings.WITHOUT_CONTEXT);
 	}
 
-	static @Nullable GuardedReactiveTransaction current(ContextView view, Warnings warnings) {
+	static @Nullable GuardedReactiveTransaction findOrBegin(ContextView view, Warnings warnings) {
 		TransactionContext context = view.getOrDefault(TransactionContext.class, null);
 		if (context == null) {
 			return null;
@@ -181,7 +181,7 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 		this.committing = true;
 		return awaitCanceledWork().then(Mono.fromRunnable(() -> {
 			List<LockScope> scopes = this.locks.scopes();
-			GuardedTransaction.throwIfPresent(TransactionLocks.findLoss(scopes));
+			GuardedTransaction.throwIfPresent(TransactionLocks.recordRollbackIfLost(scopes));
 			if (!readOnly) {
 				TransactionLocks.markCommitted(scopes);
 				this.kept.markCommitted();
@@ -226,7 +226,7 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	static <T> Flux<T> owning(Publisher<T> transaction, Warnings warnings) {
 		return Flux.deferContextual((view) -> {
 			// Guard an existing transaction first, so that it does not adopt this owner.
-			current(view, warnings);
+			findOrBegin(view, warnings);
 			Owner owner = new Owner();
 			return Flux.from(transaction)
 				.contextWrite((context) -> context.put(Owner.class, owner))

@@ -61,7 +61,7 @@ final class ReactiveTransactionGuard {
 
 	private static <T> Flux<T> guard(Publisher<T> work, Warnings warnings) {
 		return Flux.deferContextual((context) -> {
-			GuardedReactiveTransaction.current(context, warnings);
+			GuardedReactiveTransaction.findOrBegin(context, warnings);
 			return work;
 		});
 	}

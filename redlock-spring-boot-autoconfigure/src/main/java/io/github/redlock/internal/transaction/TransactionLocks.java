@@ -61,9 +61,9 @@ final class TransactionLocks {
 	 * Return the exception with which to roll back a transaction that runs under the
 	 * given scopes, or {@code null} if none of the required locks is lost.
 	 */
-	static @Nullable LockLostException findLoss(List<LockScope> scopes) {
+	static @Nullable LockLostException recordRollbackIfLost(List<LockScope> scopes) {
 		for (LockScope scope : scopes) {
-			LockLostException loss = scope.claim().guardsCommit() ? scope.findLoss() : null;
+			LockLostException loss = scope.claim().guardsCommit() ? scope.detectLoss() : null;
 			if (loss != null) {
 				boolean committed = scopes.stream()
 					.flatMap((each) -> each.locks().stream())

@@ -50,7 +50,7 @@ class DefaultLockExpiryTests {
 		limited.getLock("overrun").lock();
 		this.cluster.time().advance(TTL.multipliedBy(2));
 		assertThat(ThreadScopes.get().stack().scopes()).singleElement()
-			.matches((scope) -> scope.findLoss() != null && scope.expiry() != Expiry.LEASE_ENDED);
+			.matches((scope) -> scope.detectLoss() != null && scope.expiry() != Expiry.LEASE_ENDED);
 		limited.run("overrun", LockHandle::ensureValid);
 		assertThat(ThreadScopes.get().all()).isEmpty();
 	}
