@@ -355,7 +355,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		if (failure.reason() == Reason.NO_QUORUM && this.backoff.failsFast(now, this.nodes.outageNanos())) {
 			fail(AcquisitionFailure.longOutage(attempt.round));
 		}
-		else if (attempt.round.isInvalid()) {
+		else if (attempt.round.isRetryUseless()) {
 			fail(failure);
 		}
 		else {
