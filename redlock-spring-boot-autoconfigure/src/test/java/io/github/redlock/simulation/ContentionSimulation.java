@@ -207,7 +207,8 @@ public final class ContentionSimulation implements LongFunction<String> {
 							work(process, EXCLUSIVE, 2);
 						}
 					}
-					// Each of the two processes can hand off one lease to as many as 16
+					// Each of the two processes can hand off one lock value to as many as
+					// 16
 					// holders. Each of those holders may overtake a waiter.
 					this.maxOvertakes = 32;
 					this.maxScriptsPerGrant = 1;

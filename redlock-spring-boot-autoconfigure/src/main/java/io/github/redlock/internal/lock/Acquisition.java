@@ -28,7 +28,7 @@ import io.github.redlock.internal.waiting.AdmissionControl;
 import io.github.redlock.internal.waiting.Backoff;
 import io.github.redlock.internal.waiting.Handoff;
 import io.github.redlock.internal.waiting.QueuePosition;
-import io.github.redlock.internal.waiting.SharedLease;
+import io.github.redlock.internal.waiting.SharedLockValue;
 import io.github.redlock.internal.waiting.WaitQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -207,7 +207,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 			whenDue(() -> fail(this.nodes.quorum.isAvailable() ? AcquisitionFailure.held(this.settings, null)
 					: AcquisitionFailure.NO_QUORUM));
 		}
-		else if (this.position.sharesLease()) {
+		else if (this.position.sharesLockValue()) {
 			long now = now();
 			this.position.followReaders();
 			this.dueAt = now + Math.min(this.backoff.remainingNanos(now), Handoff.MAX_NANOS);
@@ -219,13 +219,14 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 	}
 
 	/**
-	 * Join the lease of another local reader, waiting briefly for that lease if it has
-	 * been requested. A reader never gives up without an attempt of its own.
+	 * Join the lock value of another local reader, waiting briefly for that lock value if
+	 * it has been requested. A reader never gives up without an attempt of its own.
 	 */
 	private void joinReadersOrAttempt() {
-		// Check the queue first. A reader offers its lease before it leaves the queue.
+		// Check the queue first. A reader offers its lock value before it leaves the
+		// queue.
 		boolean following = this.position.isFollowing();
-		SharedLease joined = this.context.queues().joinReaders(this.resources, this.settings);
+		SharedLockValue joined = this.context.queues().joinReaders(this.resources, this.settings);
 		if (joined != null) {
 			succeed(joined.votes, now(), joined);
 		}
@@ -343,7 +344,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		VotingRound round = attempt.round;
 		if (Validity.deadline(round.start, this.settings.ttl(), this.settings.driftFactor()) - now > 0) {
 			succeed(round, round.start,
-					this.position.sharesLease() ? this.context.queues().share(round, this.settings) : null);
+					this.position.sharesLockValue() ? this.context.queues().share(round, this.settings) : null);
 		}
 		else {
 			pauseOrFail(attempt, AcquisitionFailure.GRANTED_TOO_LATE, now);
@@ -447,17 +448,17 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		}
 	}
 
-	private void succeed(VotingRound votes, long heldSince, @Nullable SharedLease shared) {
+	private void succeed(VotingRound votes, long heldSince, @Nullable SharedLockValue shared) {
 		// Leave the local queue first, so that the next waiter is at the head of the
 		// queue before this lock can be released.
-		this.position.leaveAsHolder(votes.lease, this.result.isContended());
+		this.position.leaveAsHolder(votes.lockValue, this.result.isContended());
 		Optional.ofNullable(this.attempt).ifPresent(Attempt::ignoreVotes);
 		this.result.addRound(votes);
-		this.result.succeed(votes.lease, () -> startLock(votes, heldSince, shared));
+		this.result.succeed(votes.lockValue, () -> startLock(votes, heldSince, shared));
 		end();
 	}
 
-	private LockState startLock(VotingRound votes, long heldSince, @Nullable SharedLease shared) {
+	private LockState startLock(VotingRound votes, long heldSince, @Nullable SharedLockValue shared) {
 		LockState lock = new LockState(this.context, votes, this.resources, heldSince, this.settings,
 				this.result.rounds(), this.caller, shared);
 		lock.renewal.undelivered = this.callback != null;
@@ -549,7 +550,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		/** The caller is waiting for its turn in the local {@link WaitQueue}. */
 		QUEUED,
 
-		/** The caller is a reader that may be able to join a {@link SharedLease}. */
+		/** The caller is a reader that may be able to join a {@link SharedLockValue}. */
 		FOLLOWING,
 
 		/**

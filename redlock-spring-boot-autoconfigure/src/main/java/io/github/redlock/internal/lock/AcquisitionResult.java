@@ -18,7 +18,7 @@ import io.github.redlock.event.LockNotAcquiredEvent;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.event.EventDispatcher;
-import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.LockValue;
 import io.github.redlock.internal.quorum.VotingRound;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -118,7 +118,7 @@ public class AcquisitionResult {
 	 * Accept the keys that a quorum has granted.
 	 * @param lock starts to hold and renew these keys
 	 */
-	void succeed(Lease lease, Supplier<LockState> lock) {
+	void succeed(LockValue lockValue, Supplier<LockState> lock) {
 		this.lock = lock.get();
 	}
 

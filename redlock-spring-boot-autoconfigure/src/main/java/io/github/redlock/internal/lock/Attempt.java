@@ -15,7 +15,7 @@ import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
-import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.LockValue;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 import io.github.redlock.internal.quorum.VotingRound.Outcome;
@@ -55,8 +55,9 @@ final class Attempt {
 	 */
 	Attempt(NodeGroup nodes, FencingTokenGenerator tokens, LockRequest request, VotingRound.Owner owner) {
 		this.nodes = nodes;
-		Lease lease = new Lease(request, nodes.time.nanoTime(), nodes.members.size());
-		this.round = new VotingRound(nodes.quorum, LockCommand.ACQUIRE, request, lease, lease.requestedAt, owner);
+		LockValue lockValue = new LockValue(request, nodes.time.nanoTime(), nodes.members.size());
+		this.round = new VotingRound(nodes.quorum, LockCommand.ACQUIRE, request, lockValue, lockValue.requestedAt,
+				owner);
 		this.firstRound = this.round;
 		this.token = new TokenCorrection(nodes, tokens, this.round);
 	}
@@ -91,7 +92,7 @@ final class Attempt {
 	 * because they may have set the keys.
 	 */
 	void rollBack() {
-		VotingRound rollback = this.nodes.open(LockCommand.ROLLBACK, this.round.request, this.round.lease, null);
+		VotingRound rollback = this.nodes.open(LockCommand.ROLLBACK, this.round.request, this.round.lockValue, null);
 		for (int node = 0; node < this.nodes.members.size(); node++) {
 			if (!isRejection(this.firstRound.voteOf(node))) {
 				this.nodes.sendTo(node, rollback);
@@ -107,7 +108,7 @@ final class Attempt {
 	void release() {
 		ignoreVotes();
 		if (this.round.request.ticket() != null && !this.released) {
-			this.nodes.releaseInBackground(this.round.lease);
+			this.nodes.releaseInBackground(this.round.lockValue);
 		}
 		else if (!this.released && !this.rolledBack) {
 			rollBack();

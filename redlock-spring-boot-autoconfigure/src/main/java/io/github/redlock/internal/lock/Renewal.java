@@ -19,7 +19,7 @@ import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.options.LockRules;
 import io.github.redlock.internal.options.LockSettings;
 import io.github.redlock.internal.options.Validity;
-import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.LockValue;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 import io.github.redlock.internal.waiting.Backoff;
@@ -50,7 +50,7 @@ final class Renewal implements VotingRound.Owner, Runnable {
 
 	private final NodeGroup nodes;
 
-	private final Lease lease;
+	private final LockValue lockValue;
 
 	private final LockSettings settings;
 
@@ -124,16 +124,16 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	/** Checks whether the holder has dropped its handle, until that has been reported. */
 	private volatile @Nullable BooleanSupplier leakCheck;
 
-	Renewal(Lock lock, LockContext context, Lease lease, long heldSince, LockSettings settings) {
+	Renewal(Lock lock, LockContext context, LockValue lockValue, long heldSince, LockSettings settings) {
 		this.lock = lock;
 		this.nodes = context.nodes();
 		this.autoExtendAfter = context.autoExtendAfter();
-		this.lease = lease;
+		this.lockValue = lockValue;
 		this.ttl = settings.ttl();
-		this.confirmedAt = lease.confirmedAt();
+		this.confirmedAt = lockValue.confirmedAt();
 		this.heldSince = heldSince;
 		this.settings = settings;
-		this.repair = new LockRepair(lock, this.nodes, lease, this::remainingTtlMillis);
+		this.repair = new LockRepair(lock, this.nodes, lockValue, this::remainingTtlMillis);
 		this.deadline = computeDeadline();
 	}
 
@@ -326,9 +326,9 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	private void sendRound(Duration wanted) {
 		// Only the first extension raises the fencing counters. If a node loses its
 		// counter later, it also loses the key, and the repair restores both.
-		LockRequest request = this.lease.request().withTtl(wanted);
+		LockRequest request = this.lockValue.request().withTtl(wanted);
 		VotingRound next = this.nodes.open(LockCommand.EXTEND,
-				(this.extensions == 0) ? request : request.withTokens(LockRequest.NO_TOKEN, 1), this.lease, this);
+				(this.extensions == 0) ? request : request.withTokens(LockRequest.NO_TOKEN, 1), this.lockValue, this);
 		this.round = next;
 		this.nodes.sendToAll(next);
 		this.retrying = false;
@@ -362,9 +362,9 @@ final class Renewal implements VotingRound.Owner, Runnable {
 
 	private void confirm(VotingRound won) {
 		this.confirmedAt = won.start;
-		// Readers that share a lease can extend it with different TTLs.
+		// Readers that share a lock value can extend it with different TTLs.
 		if (!this.settings.isRead()) {
-			this.lease.confirm(this.confirmedAt);
+			this.lockValue.confirm(this.confirmedAt);
 		}
 		this.ttl = won.request.ttl();
 		this.deadline = computeDeadline();

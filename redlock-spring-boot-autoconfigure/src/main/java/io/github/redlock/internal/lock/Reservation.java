@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.node.LockCommand;
-import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.LockValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Reservation extends AcquisitionResult {
 
-	private @Nullable Lease lease;
+	private @Nullable LockValue lockValue;
 
 	Reservation(LockContext context, String resource, String label) {
 		super(context, List.of(resource), label);
@@ -35,8 +35,8 @@ public final class Reservation extends AcquisitionResult {
 	}
 
 	@Override
-	void succeed(Lease lease, Supplier<LockState> lock) {
-		this.lease = lease;
+	void succeed(LockValue lockValue, Supplier<LockState> lock) {
+		this.lockValue = lockValue;
 	}
 
 	/** A blocking call waits for this callback, so it must not need a free thread. */
@@ -47,20 +47,20 @@ public final class Reservation extends AcquisitionResult {
 
 	@Override
 	void report() {
-		if (this.lease == null) {
+		if (this.lockValue == null) {
 			super.report();
 		}
 	}
 
 	/** Let the key expire later, without waiting for the nodes. */
 	public void prolong(Duration lifetime) {
-		Lease granted = Objects.requireNonNull(this.lease);
+		LockValue granted = Objects.requireNonNull(this.lockValue);
 		this.context.nodes().sendToAll(LockCommand.EXTEND, granted.request().withTtl(lifetime), granted, null);
 	}
 
 	/** Delete the key, without waiting for the nodes. */
 	public void cancel() {
-		this.context.nodes().releaseInBackground(Objects.requireNonNull(this.lease));
+		this.context.nodes().releaseInBackground(Objects.requireNonNull(this.lockValue));
 	}
 
 }

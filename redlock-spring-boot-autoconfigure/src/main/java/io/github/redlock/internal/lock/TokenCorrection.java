@@ -10,7 +10,7 @@ import java.util.BitSet;
 import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
-import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.LockValue;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 
@@ -60,11 +60,11 @@ final class TokenCorrection {
 	/** Create the second round with a higher token, without sending it. */
 	VotingRound openSecondRound(VotingRound.Owner owner) {
 		LockRequest request = this.firstRound.request;
-		Lease lease = this.firstRound.lease;
+		LockValue lockValue = this.firstRound.lockValue;
 		learnCounters();
-		lease.replaceRequest(request.withTokens(this.tokens.next(request.block()), request.block()));
-		return new VotingRound(this.nodes.quorum, LockCommand.EXTEND, lease.request(), lease, this.firstRound.start,
-				owner);
+		lockValue.replaceRequest(request.withTokens(this.tokens.next(request.block()), request.block()));
+		return new VotingRound(this.nodes.quorum, LockCommand.EXTEND, lockValue.request(), lockValue,
+				this.firstRound.start, owner);
 
 	}
 

@@ -80,8 +80,9 @@ public final class NodeGroup {
 	 * a lock, the lock's validity is measured from this call.
 	 * @param owner the object to notify of each vote, or {@code null} to ignore the votes
 	 */
-	public VotingRound open(LockCommand command, LockRequest request, Lease lease, VotingRound.@Nullable Owner owner) {
-		return new VotingRound(this.quorum, command, request, lease, this.time.nanoTime(), owner);
+	public VotingRound open(LockCommand command, LockRequest request, LockValue lockValue,
+			VotingRound.@Nullable Owner owner) {
+		return new VotingRound(this.quorum, command, request, lockValue, this.time.nanoTime(), owner);
 	}
 
 	/**
@@ -98,8 +99,9 @@ public final class NodeGroup {
 	 * request.
 	 * @param owner the object to notify of each vote, or {@code null} to ignore the votes
 	 */
-	public void sendToAll(LockCommand command, LockRequest request, Lease lease, VotingRound.@Nullable Owner owner) {
-		VotingRound round = open(command, request, lease, null);
+	public void sendToAll(LockCommand command, LockRequest request, LockValue lockValue,
+			VotingRound.@Nullable Owner owner) {
+		VotingRound round = open(command, request, lockValue, null);
 		if (owner != null) {
 			CallLimit limit = limit(0, () -> failMissingVotes(round));
 			round.setOwner((votes, node, vote) -> {
@@ -141,23 +143,23 @@ public final class NodeGroup {
 	}
 
 	/**
-	 * Release a lease on all nodes without waiting for their votes.
+	 * Release a lock value on all nodes without waiting for their votes.
 	 */
-	public void releaseInBackground(Lease lease) {
-		release(lease, Duration.ZERO, null);
+	public void releaseInBackground(LockValue lockValue) {
+		release(lockValue, Duration.ZERO, null);
 	}
 
 	/**
-	 * Release a lease on all nodes.
+	 * Release a lock value on all nodes.
 	 * @param keep how long the nodes keep the keys, or zero to delete them immediately
 	 * @param owner the object to notify of each vote, or {@code null} to ignore the votes
 	 */
-	public void release(Lease lease, Duration keep, VotingRound.@Nullable Owner owner) {
+	public void release(LockValue lockValue, Duration keep, VotingRound.@Nullable Owner owner) {
 		if (keep.isZero()) {
-			sendToAll(LockCommand.RELEASE, lease.request(), lease, owner);
+			sendToAll(LockCommand.RELEASE, lockValue.request(), lockValue, owner);
 		}
 		else {
-			sendToAll(LockCommand.RELEASE_LATER, lease.request().withTtl(keep), lease, owner);
+			sendToAll(LockCommand.RELEASE_LATER, lockValue.request().withTtl(keep), lockValue, owner);
 		}
 	}
 

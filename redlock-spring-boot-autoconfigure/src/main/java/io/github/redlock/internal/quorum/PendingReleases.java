@@ -57,7 +57,7 @@ final class PendingReleases {
 	private final CoalescingTimer timer;
 
 	@GuardedBy("this")
-	private final Map<Lease, Pending> pending = new LinkedHashMap<>();
+	private final Map<LockValue, Pending> pending = new LinkedHashMap<>();
 
 	/** Whether a batch of releases has been sent and is still awaiting responses. */
 	@GuardedBy("this")
@@ -86,11 +86,11 @@ final class PendingReleases {
 	 * Add a release that has failed or was not sent because the node is unavailable.
 	 */
 	synchronized void add(VotingRound release) {
-		Lease lease = release.lease;
-		if (lease.keys[this.node] == null || this.pending.containsKey(lease)) {
+		LockValue lockValue = release.lockValue;
+		if (lockValue.keys[this.node] == null || this.pending.containsKey(lockValue)) {
 			return;
 		}
-		this.pending.put(lease, new Pending(release, this.time.nanoTime()));
+		this.pending.put(lockValue, new Pending(release, this.time.nanoTime()));
 		if (this.pending.size() > MAX_PENDING) {
 			this.pending.remove(this.pending.keySet().iterator().next());
 			if (++this.dropped == 1) {
@@ -148,8 +148,8 @@ final class PendingReleases {
 		for (Pending each : batch) {
 			// Move the release to the end of the queue, so that a release that always
 			// fails cannot block the others.
-			this.pending.remove(each.lease);
-			this.pending.put(each.lease, each);
+			this.pending.remove(each.lockValue);
+			this.pending.put(each.lockValue, each);
 			each.resent = true;
 		}
 		if (batch.isEmpty() && this.dropped > 0) {
@@ -161,12 +161,12 @@ final class PendingReleases {
 	}
 
 	private CompletableFuture<Vote> send(Pending release) {
-		Lease lease = release.lease;
+		LockValue lockValue = release.lockValue;
 		long keepMillis = TimeUnit.NANOSECONDS.toMillis(release.keepUntil - this.time.nanoTime());
 		if (keepMillis <= 0) {
-			return this.sender.send(LockCommand.RELEASE, lease.request(), lease);
+			return this.sender.send(LockCommand.RELEASE, lockValue.request(), lockValue);
 		}
-		return this.sender.send(release.command, release.request.withTtl(Duration.ofMillis(keepMillis)), lease);
+		return this.sender.send(release.command, release.request.withTtl(Duration.ofMillis(keepMillis)), lockValue);
 	}
 
 	/**
@@ -175,25 +175,25 @@ final class PendingReleases {
 	 */
 	private synchronized boolean endBatch(List<Pending> batch) {
 		this.sending = false;
-		long confirmed = batch.stream().filter((each) -> each.lease.keys[this.node] == null).count();
+		long confirmed = batch.stream().filter((each) -> each.lockValue.keys[this.node] == null).count();
 		this.backoffNanos = (confirmed > 0) ? 0 : this.backoffNanos;
 		return confirmed == batch.size();
 	}
 
 	/**
 	 * Sends a release to the node. If the node confirms the release, the sender records
-	 * in the {@link Lease} that the keys are gone.
+	 * in the {@link LockValue} that the keys are gone.
 	 */
 	@FunctionalInterface
 	interface Sender {
 
-		CompletableFuture<Vote> send(LockCommand command, LockRequest request, Lease lease);
+		CompletableFuture<Vote> send(LockCommand command, LockRequest request, LockValue lockValue);
 
 	}
 
 	private static final class Pending {
 
-		private final Lease lease;
+		private final LockValue lockValue;
 
 		/**
 		 * The time until which the holder wanted the resource to remain locked.
@@ -209,12 +209,12 @@ final class PendingReleases {
 		private boolean resent;
 
 		private Pending(VotingRound release, long now) {
-			this.lease = release.lease;
+			this.lockValue = release.lockValue;
 			this.command = release.command;
 			this.request = release.request;
 			boolean keeps = release.command != LockCommand.RELEASE && release.command != LockCommand.ROLLBACK;
 			this.keepUntil = release.start + (keeps ? release.request.ttl().toNanos() : 0);
-			this.expiry = now + this.lease.longestTtl.toNanos();
+			this.expiry = now + this.lockValue.longestTtl.toNanos();
 		}
 
 		/**
@@ -223,8 +223,8 @@ final class PendingReleases {
 		 * release is resent at least once, even after the TTL has elapsed.
 		 */
 		private boolean isObsolete(int node, long now) {
-			Lease.Keys keys = this.lease.keys[node];
-			return keys == null || ((this.resent || keys == Lease.Keys.REQUESTED) && now - this.expiry >= 0);
+			LockValue.Keys keys = this.lockValue.keys[node];
+			return keys == null || ((this.resent || keys == LockValue.Keys.REQUESTED) && now - this.expiry >= 0);
 		}
 
 	}

@@ -10,7 +10,7 @@ import java.time.Duration;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.options.LockSettings;
 import io.github.redlock.internal.options.Validity;
-import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.LockValue;
 import io.github.redlock.internal.quorum.VotingRound;
 
 /**
@@ -19,10 +19,10 @@ import io.github.redlock.internal.quorum.VotingRound;
  * lock becomes invalid before the waiter takes over.
  * <p>
  * Handoffs are limited because they bypass the waiters in other processes. One
- * {@link Lease} serves at most {@value #MAX_HOLDERS} holders. In addition, a lease is
- * handed off only during its first 100ms. The limit on holders does not apply during the
- * first 2ms, because very short critical sections would otherwise leave the lock idle
- * most of the time.
+ * {@link LockValue} serves at most {@value #MAX_HOLDERS} holders. In addition, a lock
+ * value is handed off only during its first 100ms. The limit on holders does not apply
+ * during the first 2ms, because very short critical sections would otherwise leave the
+ * lock idle most of the time.
  *
  * @param votes the voting round in which a quorum granted the lock
  * @param ttl the TTL that the nodes last confirmed
@@ -44,16 +44,16 @@ public record Handoff(VotingRound votes, Duration ttl, long deadline, LockSettin
 	 */
 	public static final int TOKENS = 256;
 
-	/** Return whether the lease may be handed off to another holder. */
-	public static boolean isAllowed(Lease lease, long now) {
-		LockRequest request = lease.request();
-		boolean tokenLeft = !request.isFenced() || lease.token() < request.token();
-		return request.maxHolders() != LockRequest.SHARED && tokenLeft && isWithinLimits(lease, now);
+	/** Return whether the lock value may be handed off to another holder. */
+	public static boolean isAllowed(LockValue lockValue, long now) {
+		LockRequest request = lockValue.request();
+		boolean tokenLeft = !request.isFenced() || lockValue.token() < request.token();
+		return request.maxHolders() != LockRequest.SHARED && tokenLeft && isWithinLimits(lockValue, now);
 	}
 
-	/** Return whether the lease is young enough, and has had few enough holders. */
-	static boolean isWithinLimits(Lease lease, long now) {
-		return now - lease.requestedAt < ((lease.handoffs() + 1 < MAX_HOLDERS) ? MAX_NANOS : MIN_NANOS);
+	/** Return whether the lock value is young enough, and has had few enough holders. */
+	static boolean isWithinLimits(LockValue lockValue, long now) {
+		return now - lockValue.requestedAt < ((lockValue.handoffs() + 1 < MAX_HOLDERS) ? MAX_NANOS : MIN_NANOS);
 	}
 
 	/**
@@ -66,13 +66,13 @@ public record Handoff(VotingRound votes, Duration ttl, long deadline, LockSettin
 				&& next.autoExtend() && this.ttl.equals(next.ttl())
 				&& this.settings.driftFactor() == next.driftFactor();
 		long validity = Validity.deadline(0, next.ttl(), next.driftFactor());
-		return alike && this.deadline - now > 0 && now - this.votes.lease.confirmedAt() < validity / 3;
+		return alike && this.deadline - now > 0 && now - this.votes.lockValue.confirmedAt() < validity / 3;
 	}
 
 	/** Complete the previous holder's release, and advance to the next fencing token. */
 	public VotingRound take() {
 		this.onTaken.run();
-		this.votes.lease.recordHandoff();
+		this.votes.lockValue.recordHandoff();
 		return this.votes;
 	}
 

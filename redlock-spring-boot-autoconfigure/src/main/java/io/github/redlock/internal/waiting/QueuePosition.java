@@ -10,7 +10,7 @@ import java.util.Objects;
 
 import io.github.redlock.internal.node.Ticket;
 import io.github.redlock.internal.options.LockSettings;
-import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.LockValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,17 +58,19 @@ public final class QueuePosition {
 		return this.queue == null || this.queue.isActive(this.waiter);
 	}
 
-	/** Return whether the caller is a reader that can use a {@link SharedLease}. */
-	public boolean sharesLease() {
+	/** Return whether the caller is a reader that can use a {@link SharedLockValue}. */
+	public boolean sharesLockValue() {
 		return this.settings.isRead() && this.settings.autoExtend() && this.settings.mayWait();
 	}
 
-	/** Join the active readers, of which only the first one requests a lease. */
+	/** Join the active readers, of which only the first one requests a lock value. */
 	public void followReaders() {
 		Objects.requireNonNull(this.queue).addReader(this.waiter, this.settings.ttl());
 	}
 
-	/** Return whether an earlier reader is still requesting a lease for this caller. */
+	/**
+	 * Return whether an earlier reader is still requesting a lock value for this caller.
+	 */
 	public boolean isFollowing() {
 		return Objects.requireNonNull(this.queue).isFollowing(this.waiter);
 	}
@@ -106,16 +108,16 @@ public final class QueuePosition {
 	}
 
 	/**
-	 * Leave the local queue as the holder of a lease. If the lock is in demand, the next
-	 * waiter expects a {@link Handoff} instead of contacting the nodes.
+	 * Leave the local queue as the holder of a lock value. If the lock is in demand, the
+	 * next waiter expects a {@link Handoff} instead of contacting the nodes.
 	 * @param contended whether the caller has had to wait
 	 */
-	public void leaveAsHolder(Lease lease, boolean contended) {
+	public void leaveAsHolder(LockValue lockValue, boolean contended) {
 		dropTicket();
 		if (this.queue != null) {
-			boolean expectHandoff = lease.handoffs() == 0 && this.settings.autoExtend()
+			boolean expectHandoff = lockValue.handoffs() == 0 && this.settings.autoExtend()
 					&& (contended || this.queue.hasInactiveWaiters());
-			this.queue.leave(this.waiter, expectHandoff ? lease : null);
+			this.queue.leave(this.waiter, expectHandoff ? lockValue : null);
 		}
 	}
 

@@ -23,7 +23,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.options.LockSettings;
-import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.LockValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * active waiter. The next waiter therefore stays inactive and usually receives the lock
  * without sending any request.
  * <p>
- * Active readers that could use a {@link SharedLease} <em>follow</em> the first of them:
- * they wait until that reader has left the queue, and then try to join its lease.
+ * Active readers that could use a {@link SharedLockValue} <em>follow</em> the first of
+ * them: they wait until that reader has left the queue, and then try to join its lock
+ * value.
  * <p>
  * Thread-safe. The queue does not hold its monitor when it wakes a waiter or offers it a
  * lock.
@@ -64,17 +65,17 @@ public final class WaitQueue {
 	private final Set<Waiter> inactive = new LinkedHashSet<>(2);
 
 	/**
-	 * The leases that local holders are expected to hand off. Each lease has a timer that
-	 * limits how long the waiters wait for the handoff.
+	 * The lock values that local holders are expected to hand off. Each lock value has a
+	 * timer that limits how long the waiters wait for the handoff.
 	 */
 	@GuardedBy("this")
-	private final Map<Lease, Cancellable> leases = new LinkedHashMap<>(2);
+	private final Map<LockValue, Cancellable> lockValues = new LinkedHashMap<>(2);
 
 	/** The permit indexes that this process has released, most recent first. */
 	@GuardedBy("this")
 	private final Deque<Integer> freedIndexes = new ArrayDeque<>(0);
 
-	/** The reader that requests a lease for the others, followed by those others. */
+	/** The reader that requests a lock value for the others, followed by those others. */
 	@GuardedBy("this")
 	private final List<Waiter> readers = new ArrayList<>(0);
 
@@ -106,8 +107,8 @@ public final class WaitQueue {
 	}
 
 	/**
-	 * Add an active reader to those that can share the next lease, if there is room and
-	 * its TTL matches.
+	 * Add an active reader to those that can share the next lock value, if there is room
+	 * and its TTL matches.
 	 */
 	synchronized void addReader(Waiter reader, Duration ttl) {
 		if (this.readers.isEmpty() || (this.readers.size() < Handoff.MAX_HOLDERS && ttl.equals(this.readerTtl))) {
@@ -116,7 +117,7 @@ public final class WaitQueue {
 		}
 	}
 
-	/** Return whether a reader is waiting for the lease of an earlier reader. */
+	/** Return whether a reader is waiting for the lock value of an earlier reader. */
 	synchronized boolean isFollowing(Waiter reader) {
 		return this.readers.indexOf(reader) > 0;
 	}
@@ -139,16 +140,16 @@ public final class WaitQueue {
 
 	/**
 	 * Remove a waiter and activate the waiters whose turn has come.
-	 * @param won the lease that the removed waiter has acquired and is likely to hand
-	 * off, or {@code null}
+	 * @param won the lock value that the removed waiter has acquired and is likely to
+	 * hand off, or {@code null}
 	 */
-	void leave(Waiter waiter, @Nullable Lease won) {
+	void leave(Waiter waiter, @Nullable LockValue won) {
 		List<Waiter> activated;
 		synchronized (this) {
 			this.active.remove(waiter);
 			this.inactive.remove(waiter);
 			if (won != null && Handoff.isAllowed(won, this.time.nanoTime())) {
-				this.leases.put(won,
+				this.lockValues.put(won,
 						this.time.scheduleForWaiter(Handoff.MAX_NANOS, () -> forget(won).forEach(Waiter::wake)));
 			}
 			activated = activateSuccessors();
@@ -169,13 +170,13 @@ public final class WaitQueue {
 	 * activated waiters are woken, and the other active waiters wait for a notification
 	 * from the nodes.
 	 */
-	public void released(Lease lease) {
-		List<Waiter> next = forget(lease);
+	public void released(LockValue lockValue) {
+		List<Waiter> next = forget(lockValue);
 		synchronized (this) {
-			if (lease.request().index() > 0 && this.freedIndexes.size() < MAX_FREED_INDEXES) {
-				this.freedIndexes.push(lease.request().index());
+			if (lockValue.request().index() > 0 && this.freedIndexes.size() < MAX_FREED_INDEXES) {
+				this.freedIndexes.push(lockValue.request().index());
 			}
-			next = lease.request().isExclusive() ? List.copyOf(this.active) : next;
+			next = lockValue.request().isExclusive() ? List.copyOf(this.active) : next;
 		}
 		for (int i = 0; i < next.size(); i++) {
 			next.get(i).retry(i == 0);
@@ -183,11 +184,11 @@ public final class WaitQueue {
 	}
 
 	/**
-	 * Stop expecting a handoff of the given lease, and return the waiters that become
-	 * active as a result.
+	 * Stop expecting a handoff of the given lock value, and return the waiters that
+	 * become active as a result.
 	 */
-	private synchronized List<Waiter> forget(Lease lease) {
-		Cancellable timer = this.leases.remove(lease);
+	private synchronized List<Waiter> forget(LockValue lockValue) {
+		Cancellable timer = this.lockValues.remove(lockValue);
 		if (timer != null) {
 			timer.cancel();
 		}
@@ -202,7 +203,7 @@ public final class WaitQueue {
 		int maxHolders = handoff.settings().maxHolders();
 		List<Waiter> candidates;
 		synchronized (this) {
-			boolean expected = this.leases.containsKey(handoff.votes().lease)
+			boolean expected = this.lockValues.containsKey(handoff.votes().lockValue)
 					&& (this.active.isEmpty() || this.active.iterator().next().settings().maxHolders() == maxHolders);
 			candidates = Stream
 				.concat(this.inactive.stream().limit(expected ? 1 : 0),
@@ -215,9 +216,9 @@ public final class WaitQueue {
 	@GuardedBy("this")
 	private boolean canActivate(Waiter waiter) {
 		int maxHolders = waiter.settings().maxHolders();
-		boolean awaitsHandoff = !this.leases.isEmpty()
-				&& this.leases.keySet().iterator().next().request().maxHolders() == maxHolders;
-		return this.active.size() + (awaitsHandoff ? this.leases.size() : 0) < maxHolders
+		boolean awaitsHandoff = !this.lockValues.isEmpty()
+				&& this.lockValues.keySet().iterator().next().request().maxHolders() == maxHolders;
+		return this.active.size() + (awaitsHandoff ? this.lockValues.size() : 0) < maxHolders
 				&& (this.active.isEmpty() || this.active.iterator().next().settings().maxHolders() == maxHolders);
 	}
 
@@ -233,7 +234,7 @@ public final class WaitQueue {
 			this.active.add(next);
 			activated.add(next);
 		}
-		if (this.active.isEmpty() && this.leases.isEmpty()) {
+		if (this.active.isEmpty() && this.lockValues.isEmpty()) {
 			this.onEmpty.accept(this);
 			this.removed = true;
 		}

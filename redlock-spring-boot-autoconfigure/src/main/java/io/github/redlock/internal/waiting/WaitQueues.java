@@ -46,7 +46,7 @@ public final class WaitQueues {
 	private final Map<Long, Waiter> registered = new ConcurrentHashMap<>();
 
 	/** The read locks that local readers may be able to join, by resource. */
-	private final Map<List<String>, SharedLease> sharedLeases = new ConcurrentHashMap<>();
+	private final Map<List<String>, SharedLockValue> sharedLockValues = new ConcurrentHashMap<>();
 
 	private final AtomicLong lastTicket = new AtomicLong();
 
@@ -84,20 +84,20 @@ public final class WaitQueues {
 	}
 
 	/** Let other local readers join a read lock that a quorum has just granted. */
-	public SharedLease share(VotingRound votes, LockSettings settings) {
+	public SharedLockValue share(VotingRound votes, LockSettings settings) {
 		List<String> resources = votes.request.resources();
-		SharedLease lease = new SharedLease(this.nodes, votes, settings,
-				(closed) -> this.sharedLeases.remove(resources, closed));
-		this.sharedLeases.put(resources, lease);
-		return lease;
+		SharedLockValue lockValue = new SharedLockValue(this.nodes, votes, settings,
+				(closed) -> this.sharedLockValues.remove(resources, closed));
+		this.sharedLockValues.put(resources, lockValue);
+		return lockValue;
 	}
 
 	/**
 	 * Join the read lock of a local reader, or return {@code null} if none is suitable.
 	 */
-	public @Nullable SharedLease joinReaders(List<String> resources, LockSettings settings) {
-		SharedLease lease = this.sharedLeases.get(resources);
-		return (lease != null && lease.join(settings)) ? lease : null;
+	public @Nullable SharedLockValue joinReaders(List<String> resources, LockSettings settings) {
+		SharedLockValue lockValue = this.sharedLockValues.get(resources);
+		return (lockValue != null && lockValue.join(settings)) ? lockValue : null;
 	}
 
 	/**

@@ -19,7 +19,7 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.options.LockSettings;
 import io.github.redlock.internal.quorum.CommandTimeout;
-import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.LockValue;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.Quorum;
 import io.github.redlock.internal.quorum.VotingRound;
@@ -40,15 +40,15 @@ public final class LockFixtures {
 
 	public static VotingRound round(int nodes, VotingRound.Owner owner) {
 		return new VotingRound(quorum(nodes), LockCommand.ACQUIRE, LockRequest.NOTHING,
-				new Lease(LockRequest.NOTHING, 0, nodes), 0, owner);
+				new LockValue(LockRequest.NOTHING, 0, nodes), 0, owner);
 	}
 
 	/** Create an acquisition round in which the first nodes have cast the given votes. */
 	static VotingRound voted(int nodes, int permits, Vote... votes) {
 		LockRequest request = new LockRequest(List.of("a"), "v", Duration.ofSeconds(10),
 				(permits == 1) ? 100 : LockRequest.NO_TOKEN, 1, permits, (permits == 1) ? 0 : 1, null);
-		VotingRound round = new VotingRound(quorum(nodes), LockCommand.ACQUIRE, request, new Lease(request, 0, nodes),
-				0, null);
+		VotingRound round = new VotingRound(quorum(nodes), LockCommand.ACQUIRE, request,
+				new LockValue(request, 0, nodes), 0, null);
 		IntStream.range(0, votes.length).forEach((node) -> round.vote(node, votes[node], 0));
 		return round;
 	}

@@ -33,7 +33,7 @@ import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.node.VoteCallback;
 import io.github.redlock.internal.options.LockSettings;
-import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.LockValue;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 import org.jetbrains.lincheck.Lincheck;
@@ -302,7 +302,7 @@ class RaceChecks {
 			.retryDelay(Duration.ofMillis(100))
 			.retryJitter(Duration.ZERO));
 
-		private final Lease lease;
+		private final LockValue lockValue;
 
 		private Fixture() {
 			this(1);
@@ -314,16 +314,16 @@ class RaceChecks {
 			}
 			this.node = this.nodes.get(0);
 			this.context = LockFixtures.context(this.nodes, this.time, this.listener);
-			this.lease = new Lease(REQUEST, 0, size);
+			this.lockValue = new LockValue(REQUEST, 0, size);
 		}
 
 		private void send(LockCommand command, VoteCallback onVote) {
 			NodeGroup group = this.context.nodes();
-			group.sendTo(0, group.open(command, REQUEST, this.lease, (round, node, vote) -> onVote.accept(vote)));
+			group.sendTo(0, group.open(command, REQUEST, this.lockValue, (round, node, vote) -> onVote.accept(vote)));
 		}
 
 		private LockState hold() {
-			VotingRound round = this.context.nodes().open(LockCommand.ACQUIRE, REQUEST, this.lease, null);
+			VotingRound round = this.context.nodes().open(LockCommand.ACQUIRE, REQUEST, this.lockValue, null);
 			LockState lock = new LockState(this.context, round, REQUEST.resources(), round.start, this.settings,
 					List.of(round), new CallerContext(Runnable::run), null);
 			lock.start();

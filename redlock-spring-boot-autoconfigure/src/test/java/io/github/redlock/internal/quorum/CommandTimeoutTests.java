@@ -79,7 +79,7 @@ class CommandTimeoutTests {
 	}
 
 	@Test
-	void grantThatArrivesAfterItsLeaseDoesNotCount() {
+	void grantThatArrivesAfterItsTtlDoesNotCount() {
 		FakeCluster cluster = new FakeCluster(1);
 		DefaultRedlock redlock = client(cluster);
 		stall(cluster);

@@ -48,7 +48,7 @@ class ManagedNodeTests {
 
 	private final List<Vote> votes = new ArrayList<>();
 
-	private final Map<String, Lease> leases = new HashMap<>();
+	private final Map<String, LockValue> lockValues = new HashMap<>();
 
 	private ManagedNode manage(FakeLockNode node, TimeSource time) {
 		return new ManagedNode(node, 0, LockFixtures.quorum(3), TIMEOUT, time,
@@ -67,8 +67,9 @@ class ManagedNodeTests {
 
 	private void send(ManagedNode managedNode, LockCommand command, LockRequest request, VoteCallback onVote) {
 		long now = this.time.nanoTime();
-		Lease lease = this.leases.computeIfAbsent(request.value(), (value) -> new Lease(request, now, 3));
-		managedNode.send(new VotingRound(LockFixtures.quorum(3), command, request, lease, now,
+		LockValue lockValue = this.lockValues.computeIfAbsent(request.value(),
+				(value) -> new LockValue(request, now, 3));
+		managedNode.send(new VotingRound(LockFixtures.quorum(3), command, request, lockValue, now,
 				(round, node, vote) -> onVote.accept(vote)));
 	}
 

@@ -39,9 +39,9 @@ class PendingReleasesTests {
 
 	private final PendingReleases releases = new PendingReleases("node", 0, this.time, this::send, this.available::get);
 
-	private CompletableFuture<Vote> send(LockCommand command, LockRequest request, Lease lease) {
+	private CompletableFuture<Vote> send(LockCommand command, LockRequest request, LockValue lockValue) {
 		CompletableFuture<Vote> vote = new CompletableFuture<>();
-		this.sent.add(new SentRelease(lease, vote::complete));
+		this.sent.add(new SentRelease(lockValue, vote::complete));
 		return vote;
 	}
 
@@ -50,16 +50,16 @@ class PendingReleasesTests {
 		for (int i = 0; i < COUNT; i++) {
 			LockRequest request = new LockRequest(List.of("a" + i), "v" + i, Duration.ofMinutes(1),
 					LockRequest.NO_TOKEN);
-			Lease lease = new Lease(request, this.time.nanoTime(), 1);
-			lease.keys[0] = Lease.Keys.REQUESTED;
-			this.releases.add(new VotingRound(LockFixtures.quorum(1), LockCommand.RELEASE, request, lease,
-					lease.requestedAt, null));
+			LockValue lockValue = new LockValue(request, this.time.nanoTime(), 1);
+			lockValue.keys[0] = LockValue.Keys.REQUESTED;
+			this.releases.add(new VotingRound(LockFixtures.quorum(1), LockCommand.RELEASE, request, lockValue,
+					lockValue.requestedAt, null));
 		}
 		this.available.set(true);
 	}
 
 	private void confirm(SentRelease release) {
-		release.lease.keys[0] = null;
+		release.lockValue.keys[0] = null;
 		release.callback.accept(Vote.Granted.INSTANCE);
 	}
 
@@ -91,7 +91,7 @@ class PendingReleasesTests {
 		assertThat(this.time.scheduled()).as("timers after all releases are confirmed").isZero();
 	}
 
-	private record SentRelease(Lease lease, VoteCallback callback) {
+	private record SentRelease(LockValue lockValue, VoteCallback callback) {
 	}
 
 }

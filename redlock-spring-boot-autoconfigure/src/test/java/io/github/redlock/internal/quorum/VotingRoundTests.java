@@ -76,7 +76,7 @@ class VotingRoundTests {
 	@Test
 	void confirmedReleaseIsNotListedAsGranted() {
 		VotingRound release = new VotingRound(LockFixtures.quorum(1), LockCommand.RELEASE, LockRequest.NOTHING,
-				new Lease(LockRequest.NOTHING, 0, 1), 0, null);
+				new LockValue(LockRequest.NOTHING, 0, 1), 0, null);
 		release.vote(0, Vote.Granted.INSTANCE, 0);
 		assertThat(release.toString()).contains("n0 RELEASED");
 	}

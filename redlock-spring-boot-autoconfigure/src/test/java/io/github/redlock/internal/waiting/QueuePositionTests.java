@@ -12,7 +12,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.internal.lock.LockFixtures;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.options.LockSettings;
-import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.LockValue;
 import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,8 +62,10 @@ class QueuePositionTests {
 	void nextWaiterExpectsAHandoffOnlyFromARenewedLock(boolean renewed) {
 		QueuePosition first = join(LockOptions.builder().autoExtend(renewed));
 		QueuePosition second = join(LockOptions.builder().autoExtend(renewed));
-		first.leaveAsHolder(new Lease(new LockRequest(List.of("a"), "v", Duration.ofSeconds(1), LockRequest.NO_TOKEN),
-				this.cluster.time().nanoTime(), 1), false);
+		first.leaveAsHolder(
+				new LockValue(new LockRequest(List.of("a"), "v", Duration.ofSeconds(1), LockRequest.NO_TOKEN),
+						this.cluster.time().nanoTime(), 1),
+				false);
 		assertThat(second.isActive()).isEqualTo(!renewed);
 	}
 

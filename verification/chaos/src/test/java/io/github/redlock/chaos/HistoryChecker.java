@@ -46,7 +46,7 @@ final class HistoryChecker {
 
 	/**
 	 * The number of callers that may overtake a waiter. Another process can hand off one
-	 * lease to this many of its own callers.
+	 * lock value to this many of its own callers.
 	 */
 	static final int MAX_OVERTAKES = 16;
 

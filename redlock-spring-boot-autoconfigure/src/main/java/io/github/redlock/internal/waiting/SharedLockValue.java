@@ -13,30 +13,30 @@ import io.github.redlock.internal.node.LockCommand;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.options.LockSettings;
 import io.github.redlock.internal.options.Validity;
-import io.github.redlock.internal.quorum.Lease;
+import io.github.redlock.internal.quorum.LockValue;
 import io.github.redlock.internal.quorum.NodeGroup;
 import io.github.redlock.internal.quorum.VotingRound;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease of a read lock that other readers in this process can join without contacting
- * the nodes. Joining bypasses the writers in other processes, so the limits of a
- * {@link Handoff} apply. Each reader extends the lease independently, and the last reader
- * to leave releases it.
+ * The lock value of a read lock that other readers in this process can join without
+ * contacting the nodes. Joining bypasses the writers in other processes, so the limits of
+ * a {@link Handoff} apply. Each reader extends the lock value independently, and the last
+ * reader to leave releases it.
  * <p>
  * Thread-safe. Requests are sent while holding this object's monitor, so that the last
  * reader's release follows the requests of all other readers.
  */
-public final class SharedLease {
+public final class SharedLockValue {
 
-	/** The voting round in which a quorum granted the lease. */
+	/** The voting round in which a quorum granted the lock value. */
 	public final VotingRound votes;
 
 	private final NodeGroup nodes;
 
 	private final Handoff offer;
 
-	private final Consumer<SharedLease> onClose;
+	private final Consumer<SharedLockValue> onClose;
 
 	private int readers = 1;
 
@@ -47,10 +47,10 @@ public final class SharedLease {
 	private long keepUntil;
 
 	/**
-	 * Create a lease with one reader.
+	 * Create a lock value with one reader.
 	 * @param onClose called when no further reader can join
 	 */
-	SharedLease(NodeGroup nodes, VotingRound votes, LockSettings settings, Consumer<SharedLease> onClose) {
+	SharedLockValue(NodeGroup nodes, VotingRound votes, LockSettings settings, Consumer<SharedLockValue> onClose) {
 		Duration ttl = votes.request.ttl();
 		this.votes = votes;
 		this.nodes = nodes;
@@ -61,14 +61,16 @@ public final class SharedLease {
 		this.keepUntil = votes.start;
 	}
 
-	/** Add a reader if the lease suits it, and return whether the reader was added. */
+	/**
+	 * Add a reader if the lock value suits it, and return whether the reader was added.
+	 */
 	synchronized boolean join(LockSettings settings) {
 		long now = this.nodes.time.nanoTime();
-		if (!this.open || !Handoff.isWithinLimits(this.votes.lease, now) || !this.offer.suits(settings, now)) {
+		if (!this.open || !Handoff.isWithinLimits(this.votes.lockValue, now) || !this.offer.suits(settings, now)) {
 			return false;
 		}
 		this.readers++;
-		this.votes.lease.recordHandoff();
+		this.votes.lockValue.recordHandoff();
 		return true;
 	}
 
@@ -79,27 +81,27 @@ public final class SharedLease {
 	}
 
 	/**
-	 * Remove a reader. The last reader releases the lease. Any other reader sends an
+	 * Remove a reader. The last reader releases the lock value. Any other reader sends an
 	 * extension instead, which applies its delay and shows whether the keys still exist.
-	 * As in a handoff, that request is omitted if the lease has just been granted.
+	 * As in a handoff, that request is omitted if the lock value has just been granted.
 	 * @param keep how long the resource must remain locked
 	 * @param owner receives the votes, or {@code null} to ignore them
 	 * @return whether a request was sent
 	 */
 	public synchronized boolean leave(Duration keep, VotingRound.@Nullable Owner owner) {
-		Lease lease = this.votes.lease;
+		LockValue lockValue = this.votes.lockValue;
 		long now = this.nodes.time.nanoTime();
 		this.keepUntil = now + Math.max(this.keepUntil - now, keep.toNanos());
 		if (--this.readers == 0) {
 			close();
-			this.nodes.release(lease, Duration.ofNanos(this.keepUntil - now).truncatedTo(ChronoUnit.MILLIS), owner);
+			this.nodes.release(lockValue, Duration.ofNanos(this.keepUntil - now).truncatedTo(ChronoUnit.MILLIS), owner);
 			return true;
 		}
-		if (keep.isZero() && (owner == null || (this.open && now - lease.requestedAt < Handoff.MAX_NANOS))) {
+		if (keep.isZero() && (owner == null || (this.open && now - lockValue.requestedAt < Handoff.MAX_NANOS))) {
 			return false;
 		}
-		LockRequest request = lease.request().withTtl(keep.isZero() ? LockRequest.CHECK_ONLY : keep);
-		this.nodes.sendToAll(LockCommand.EXTEND, request, lease, owner);
+		LockRequest request = lockValue.request().withTtl(keep.isZero() ? LockRequest.CHECK_ONLY : keep);
+		this.nodes.sendToAll(LockCommand.EXTEND, request, lockValue, owner);
 		return true;
 	}
 

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks one lock value on the nodes, from the attempt to acquire the lock until every
  * node has confirmed the release. If the lock is handed off within this process, several
- * consecutive holders share one lease.
+ * consecutive holders share one lock value.
  * <p>
  * Only the current holders modify the request and the time of confirmation.
  * {@link ManagedNode} records what was sent.
  */
-public final class Lease {
+public final class LockValue {
 
 	/**
 	 * The request that describes the lock. The request is replaced when the fencing token
@@ -63,7 +63,7 @@ public final class Lease {
 	 */
 	final AtomicIntegerArray generations;
 
-	public Lease(LockRequest request, long requestedAt, int nodes) {
+	public LockValue(LockRequest request, long requestedAt, int nodes) {
 		this.request = request;
 		this.requestedAt = requestedAt;
 		this.confirmedAt = requestedAt;

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests for readers in one instance that share a {@link SharedLease}. */
-class SharedLeaseTests {
+/** Tests for readers in one instance that share a {@link SharedLockValue}. */
+class SharedLockValueTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
 
@@ -56,7 +56,7 @@ class SharedLeaseTests {
 	}
 
 	@Test
-	void lastReaderReleasesTheOnlyLease() {
+	void lastReaderReleasesTheOnlyLockValue() {
 		this.cluster.clearLogs();
 		LockHandle first = read();
 		LockHandle second = read();
@@ -121,7 +121,7 @@ class SharedLeaseTests {
 	}
 
 	@Test
-	void doesNotJoinOldLeaseOrLeaseWithAnotherTtl() {
+	void doesNotJoinOldLockValueOrLockValueWithAnotherTtl() {
 		LockHandle first = read();
 		assertThat(this.redlock.acquire("a", READ.withTtl(TTL.plusSeconds(1))).value()).isNotEqualTo(first.value());
 		LockHandle recent = read();
