@@ -175,7 +175,7 @@ final class ReactiveSection {
 	private Flux<Object> work() {
 		ScopeStack scopes = this.section.stack();
 		if (this.transaction != null) {
-			scopes.scopes().forEach(this.transaction::join);
+			scopes.scopes().forEach(this.transaction::guard);
 		}
 		Flux<Object> work = cancelable(() -> this.section.<@Nullable Object, Throwable>invoke(this.call::proceed))
 			.contextWrite((context) -> context.put(ScopeStack.class, this.outer.push(scopes)));

@@ -107,24 +107,24 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 			synchronizations.add(transaction);
 			kept.add(transaction.locks);
 			view.<ScopeStack>getOrEmpty(ScopeStack.class)
-				.ifPresent((stack) -> stack.scopes().forEach(transaction::retain));
+				.ifPresent((stack) -> stack.scopes().forEach(transaction::keep));
 			return transaction;
 		}
 	}
 
 	/** Add a scope that was entered inside this transaction. */
-	public void join(LockScope scope) {
+	public void guard(LockScope scope) {
 		if (!scope.isReentered() && scope.claim().isExclusive() && !scope.claim().suspendsTransaction()
 				&& !this.context.isCurrentTransactionReadOnly()) {
 			this.warnings.lateLock(scope, Objects.toString(this.context.getCurrentTransactionName(), "unnamed"), false);
 		}
 		if (scope.claim().isKeptByTransaction()) {
-			retain(scope);
+			keep(scope);
 		}
 	}
 
-	private synchronized void retain(LockScope scope) {
-		this.locks.retain(scope);
+	private synchronized void keep(LockScope scope) {
+		this.locks.keep(scope);
 		if (!this.context.isCurrentTransactionReadOnly()) {
 			this.warnings.unfenced(List.of(scope), "a reactive transaction manager");
 		}

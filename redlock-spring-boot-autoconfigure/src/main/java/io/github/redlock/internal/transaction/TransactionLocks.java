@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionLocks {
 
-	private final Map<Use, LockScope> retained = new LinkedHashMap<>();
+	private final Map<Use, LockScope> kept = new LinkedHashMap<>();
 
 	private boolean drained;
 
@@ -30,19 +30,19 @@ final class TransactionLocks {
 	 * Retain a scope. A transaction can reenter a lock any number of times, so a scope is
 	 * skipped if an equivalent one is already retained.
 	 */
-	synchronized void retain(LockScope scope) {
+	synchronized void keep(LockScope scope) {
 		Use use = new Use(scope.locks(), scope.claim().isRead(), scope.claim().guardsCommit());
-		if (!this.drained && !this.retained.containsKey(use) && scope.retain()) {
-			this.retained.put(use, scope);
+		if (!this.drained && !this.kept.containsKey(use) && scope.addReference()) {
+			this.kept.put(use, scope);
 		}
 	}
 
 	synchronized boolean isEmpty() {
-		return this.retained.isEmpty();
+		return this.kept.isEmpty();
 	}
 
 	synchronized List<LockScope> scopes() {
-		return List.copyOf(this.retained.values());
+		return List.copyOf(this.kept.values());
 	}
 
 	/**
@@ -50,9 +50,9 @@ final class TransactionLocks {
 	 * them. Later calls return an empty list.
 	 */
 	synchronized List<LockScope> drain() {
-		List<LockScope> scopes = new ArrayList<>(this.retained.values());
+		List<LockScope> scopes = new ArrayList<>(this.kept.values());
 		Collections.reverse(scopes);
-		this.retained.clear();
+		this.kept.clear();
 		this.drained = true;
 		return scopes;
 	}
