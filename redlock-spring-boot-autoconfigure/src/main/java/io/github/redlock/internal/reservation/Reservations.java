@@ -44,6 +44,23 @@ import org.jspecify.annotations.Nullable;
  * <li>That execution may call again, even after the following time.</li>
  * <li>If none of its calls has obtained the lock, the time is given back.</li>
  * </ul>
+ * Four objects track this. An {@link Execution} is one run of a cron task, and a
+ * {@link Request} is one {@code @ScheduledLock} call in it. An {@code Entry} is the key
+ * on the nodes for one resource and one time, which all tasks of this instance share. A
+ * {@code Use} connects an execution to an entry, and counts the requests that rely on it.
+ * <p>
+ * Suppose that a task runs at 03:00, and calls {@code importOrders("acme")} twice:
+ * <ol>
+ * <li>The first request creates the entry for {@code import:acme} at 03:00, which asks
+ * the nodes, and a use with a count of one.</li>
+ * <li>The second request finds that use in its execution, raises the count to two, and
+ * sends nothing.</li>
+ * <li>Another task that calls the method gets its own use of the same entry. A second
+ * execution of the first task is rejected, because the entry already lists its task.</li>
+ * <li>A request that does not get its lock lowers the count. When no use is left, the
+ * entry is removed and its key deleted, so that another instance can run that time.
+ * Otherwise, both expire one minute after the following time.</li>
+ * </ol>
  * Each resource has its own key, so that keys need no common hash slot. They are reserved
  * in a fixed order, so that simultaneous instances cannot each obtain only some of them.
  * <p>

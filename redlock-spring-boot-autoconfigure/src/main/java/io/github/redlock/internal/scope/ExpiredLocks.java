@@ -15,8 +15,19 @@ import java.util.function.Predicate;
 import io.github.redlock.LockLostException;
 
 /**
- * The losses that have not been reported to one thread, because the scope of its
- * {@code Lock} was ended before it was unlocked. This class is thread-safe.
+ * The losses that one thread has not yet been told about.
+ * <p>
+ * Suppose that a thread calls {@code lock(5, SECONDS)} and works for six seconds. After
+ * five, {@link ThreadScopes} ends the scope, because the application might never unlock
+ * it, and it must not affect the next task of a pooled thread. When {@code unlock()} does
+ * follow, it finds no scope. It should still throw a {@link LockLostException} instead of
+ * claiming that the thread never held the lock, so this class remembers the loss.
+ * <p>
+ * A {@code Lock} that uses the fencing table does not come here when it expires. It stays
+ * on its thread, so that a late holder cannot commit.
+ * <p>
+ * Only the latest {@value #MAX_LOSSES} losses are remembered, because leases that are
+ * never unlocked would otherwise accumulate. This class is thread-safe.
  */
 final class ExpiredLocks {
 
@@ -59,7 +70,10 @@ final class ExpiredLocks {
 		throwFirst((loss) -> loss.resource.equals(resource));
 	}
 
-	/** Throw and forget the latest loss of a scope with the given tag, if any. */
+	/**
+	 * Throw and forget the latest loss of the {@code Lock} that the tag identifies, if
+	 * any.
+	 */
 	void throwForTag(Object tag) {
 		throwFirst((loss) -> loss.tag.equals(tag.toString()));
 	}
@@ -73,7 +87,10 @@ final class ExpiredLocks {
 		}
 	}
 
-	/** Record that the thread has committed a transaction since these losses. */
+	/**
+	 * Record that the thread has committed a transaction, so that none of these losses
+	 * claims a complete rollback and invites a retry.
+	 */
 	void markCommitted() {
 		synchronized (this.losses) {
 			this.losses.forEach((loss) -> Loss.of(loss).rolledBack.set(false));

@@ -14,6 +14,22 @@
 -- the members by name and therefore by ticket. Each list adds its own one-letter prefix to the names, so that a waiter
 -- can be in several lists. The sorted set also contains a member "d<name>" for each waiter. The score of that member is
 -- the waiter's deadline, the time at which the waiter expires from the queue.
+--
+-- Suppose that a writer W and a later reader R wait while another client holds the lock. With the tickets shortened,
+-- their names are W = "1001:1:waiters:a" and R = "1002:2147483647:waiters:b", and the sorted set contains:
+--
+--   score  member    meaning
+--   -3     q<W>      WAITERS: W is first,
+--   -3     q<R>      and R is second.
+--   -2     w<W>      WRITERS: R cannot join the current readers, if any, because W is ahead.
+--   -1     b<W>      BLOCKED: both still need a notification.
+--   -1     b<R>
+--   900    d<W>      The deadlines in milliseconds, which each poll moves forward.
+--   950    d<R>
+--   950    EXPIRY    The latest deadline.
+--
+-- When the holder releases the lock, the script notifies W and removes b<W>. W then acquires the lock and leaves the
+-- queue, and its release notifies R.
 local WAITERS = { prefix = 'q', score = '-3' }
 local WRITERS = { prefix = 'w', score = '-2' } -- the waiters for an exclusive lock
 local BLOCKED = { prefix = 'b', score = '-1' } -- the waiters that must be notified when it is their turn
