@@ -30,7 +30,7 @@ public final class FencingTableCleanup {
 
 	private static final long MAX_INTERVAL_NANOS = Duration.ofHours(1).toNanos();
 
-	/** The number of rows that one transaction locks. */
+	/** The rows to delete in one transaction. Few, because their resources must wait. */
 	private static final int BATCH_SIZE = 100;
 
 	private final JdbcTemplate jdbc;
@@ -52,7 +52,7 @@ public final class FencingTableCleanup {
 	/** Schedule the first run, unless the database lacks the required syntax. */
 	public void start() {
 		try {
-			// No row has an empty key.
+			// Try the query with a key that matches no row.
 			this.transaction.execute((status) -> lockUnlocked(List.of(""), 0));
 		}
 		catch (BadSqlGrammarException ex) {
@@ -105,7 +105,10 @@ public final class FencingTableCleanup {
 		}
 	}
 
-	/** Skip locked rows, so that the cleanup never waits while it blocks other rows. */
+	/**
+	 * Delete those of the given rows that no transaction has locked. Waiting for one row
+	 * while holding others could deadlock with the application.
+	 */
 	private int deleteUnlocked(List<String> keys, long token) {
 		List<String> locked = lockUnlocked(keys, token);
 		this.jdbc.batchUpdate("DELETE FROM redlock_fence WHERE resource_key = ?",

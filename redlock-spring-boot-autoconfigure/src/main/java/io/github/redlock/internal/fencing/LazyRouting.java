@@ -20,9 +20,10 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.ClassUtils;
 
 /**
- * Recognizes setups in which the first statement of a transaction decides which database
- * or schema the transaction uses. In a fenced transaction, that statement belongs to the
- * fencing table and precedes the code of the application.
+ * Recognizes data sources that choose their database only at the first statement of a
+ * transaction. An application can then select its tenant inside the transactional method.
+ * Fencing would break that, because it sends the first statement before the method runs,
+ * so the method would write to the default tenant. The startup fails for such a setup.
  */
 public final class LazyRouting {
 

@@ -21,8 +21,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * The JDBC database behind a transaction manager, and the checks that apply to it. This
- * class is thread-safe.
+ * The JDBC database behind one transaction manager: its data source, its default
+ * isolation level, and its fencing table if it has one. This class is thread-safe.
  */
 public final class ManagedDatabase {
 
@@ -53,7 +53,9 @@ public final class ManagedDatabase {
 		return (dataSource != null) ? new ManagedDatabase(dataSource, table) : null;
 	}
 
-	/** Return the resource factory of a manager, unless it is a data source. */
+	/**
+	 * Return the JPA or Hibernate session factory of a manager, or {@code null} for JDBC.
+	 */
 	public static @Nullable Object sessionFactoryOf(PlatformTransactionManager manager) {
 		return (manager instanceof ResourceTransactionManager owner
 				&& !(owner.getResourceFactory() instanceof DataSource)) ? owner.getResourceFactory() : null;

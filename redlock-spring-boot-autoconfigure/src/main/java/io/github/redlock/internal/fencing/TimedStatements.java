@@ -43,7 +43,8 @@ final class TimedStatements {
 
 			@Override
 			protected void applyStatementSettings(Statement statement) {
-				// The former timeout must be read before any other is applied.
+				// Do not apply the transaction's timeout here. execute() applies it after
+				// it has read the timeout to restore.
 			}
 
 		};
@@ -75,7 +76,8 @@ final class TimedStatements {
 	}
 
 	/**
-	 * Return the shorter of two timeouts as a query timeout, for which zero is infinite.
+	 * Return the shorter of two timeouts in whole seconds. As in JDBC, zero means no
+	 * limit.
 	 */
 	private static int shorter(int seconds, @Nullable Duration timeout) {
 		if (timeout == null || timeout.compareTo(MAX_QUERY_TIMEOUT) > 0) {

@@ -155,7 +155,9 @@ public final class FutureSection<T extends @Nullable Object> {
 	}
 
 	/**
-	 * Starts asynchronous work, which reports its failures only through its stage.
+	 * Surrounds the start of the work or its fallback, for example with the
+	 * {@code TaskDecorator} beans of the application. Failures are reported through the
+	 * returned stage, and never thrown.
 	 *
 	 * @param <R> the type of the result
 	 */

@@ -43,8 +43,9 @@ public record ScopeStack(List<LockScope> scopes) {
 	}
 
 	/**
-	 * Check that this stack has valid locks on the given resources, or that the innermost
-	 * lock is valid if no resources are given.
+	 * Implement {@code CurrentLock.assertLocked}. Check that this stack has valid locks
+	 * on the given resources, or that the innermost lock is valid if no resources are
+	 * given.
 	 */
 	public void assertLocked(List<String> expected) {
 		List<DefaultLockHandle> held = locks();

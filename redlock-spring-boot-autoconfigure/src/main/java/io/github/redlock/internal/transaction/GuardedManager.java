@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 record GuardedManager(String description, @Nullable ManagedDatabase database, Warnings warnings) {
 
 	/**
-	 * A manager that does not report its transactions to the {@link TransactionGuard}.
-	 * Code that joins a completed transaction is not reported either.
+	 * Stands for a manager that is not a bean, so that the {@link TransactionGuard}
+	 * cannot listen to it. It is also used in an after-commit callback, where Spring
+	 * still reports the completed transaction as active.
 	 */
 	static final GuardedManager UNKNOWN = new GuardedManager(
 			"an unknown transaction manager (one that is not a bean, or whose transaction has already completed;"

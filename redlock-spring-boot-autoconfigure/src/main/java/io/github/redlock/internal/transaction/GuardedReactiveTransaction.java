@@ -43,8 +43,8 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
 	/**
-	 * How long to wait for canceled work, which needs microseconds unless it is
-	 * preempted.
+	 * How long a transaction waits for {@linkplain #awaitCanceledWork() canceled work}.
+	 * That work normally needs microseconds, so this allows for a delay of its thread.
 	 */
 	private static final Duration CANCELLATION_GRACE = Duration.ofMillis(100);
 
@@ -78,7 +78,10 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 		this.owner = owner;
 	}
 
-	/** Return the guard of the transaction in a Reactor context, if there is one. */
+	/**
+	 * Return the guard of the transaction in a Reactor context, and create it on the
+	 * first call. Return {@code null} if there is no transaction.
+	 */
 	public static @Nullable GuardedReactiveTransaction findOrBegin(ContextView context) {
 		return findOrBegin(context, Warnings.WITHOUT_CONTEXT);
 	}
@@ -112,7 +115,7 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 		}
 	}
 
-	/** Add a scope that was entered inside this transaction. */
+	/** Guard a scope that was entered inside this transaction. */
 	public void guard(LockScope scope) {
 		if (!scope.isReentered() && scope.claim().isExclusive() && !scope.claim().suspendsTransaction()
 				&& !this.context.isCurrentTransactionReadOnly()) {
@@ -203,7 +206,7 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 		if (canceled == null) {
 			return Mono.empty();
 		}
-		// The timer discards its tasks when the application shuts down.
+		// Without the timeout, this would hang during a shutdown, when our timer stops.
 		return Mono.<Void>create((sink) -> canceled.schedule(CANCELLATION_GRACE, sink::success))
 			.timeout(CHECK_INTERVAL, Mono.empty());
 	}
@@ -225,7 +228,9 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	 */
 	static <T> Flux<T> owning(Publisher<T> transaction, Warnings warnings) {
 		return Flux.deferContextual((view) -> {
-			// Guard an existing transaction first, so that it does not adopt this owner.
+			// If this publisher joins an outer transaction, create its guard now.
+			// Otherwise, that guard would find the Owner below, and release its locks
+			// when this inner publisher ends.
 			findOrBegin(view, warnings);
 			Owner owner = new Owner();
 			return Flux.from(transaction)
@@ -254,7 +259,10 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 		return Mono.when(releases);
 	}
 
-	/** The subscription that began a transaction. */
+	/**
+	 * The state of the subscription that began a transaction. It tells the guard when the
+	 * transaction should have ended, and carries a late loss back to the subscriber.
+	 */
 	private static final class Owner {
 
 		private volatile @Nullable Throwable lateLoss;

@@ -69,7 +69,10 @@ public final class KeptLocks {
 			.flatMap((scope) -> scope.locks().stream());
 	}
 
-	/** Record that a transaction is about to commit while these locks are kept. */
+	/**
+	 * Record that a transaction is about to commit while these locks are kept, so that a
+	 * later loss of one of them is not reported as safe to retry.
+	 */
 	synchronized void markCommitted() {
 		this.transactions.forEach(TransactionLocks::markKeptCommitted);
 	}

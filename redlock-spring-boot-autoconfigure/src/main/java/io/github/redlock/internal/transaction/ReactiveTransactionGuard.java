@@ -38,7 +38,10 @@ import org.springframework.transaction.reactive.TransactionalOperator;
  */
 final class ReactiveTransactionGuard {
 
-	/** The invocation attribute that is set when the transaction advice has proceeded. */
+	/**
+	 * The invocation attribute that {@link InnerAdvice} sets. If it is set as soon as the
+	 * transaction advice returns, the transaction manager is a blocking one.
+	 */
 	private static final String INVOKED = ReactiveTransactionGuard.class.getName() + ".invoked";
 
 	private ReactiveTransactionGuard() {
@@ -95,8 +98,10 @@ final class ReactiveTransactionGuard {
 	}
 
 	/**
-	 * Runs the transaction advice again for each subscription under a lock. On a second
-	 * subscription to the same publisher, Spring would skip the {@link InnerAdvice}.
+	 * Runs outside Spring's transaction advice. A retry subscribes to the same publisher
+	 * again, and Spring would then skip the {@link InnerAdvice}, so the second
+	 * transaction would not be guarded. Under a lock, each subscription therefore repeats
+	 * the call.
 	 */
 	private record OuterAdvice(Warnings warnings) implements MethodInterceptor, Serializable {
 
@@ -104,8 +109,8 @@ final class ReactiveTransactionGuard {
 		public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 			ProxyMethodInvocation call = (ProxyMethodInvocation) invocation;
 			Object result = call.invocableClone().proceed();
-			// Only a reactive transaction manager defers the method until it is
-			// subscribed.
+			// If the method has already run, its transaction was a blocking one, and
+			// there is nothing to decorate.
 			if (call.getUserAttribute(INVOKED) != null) {
 				return result;
 			}

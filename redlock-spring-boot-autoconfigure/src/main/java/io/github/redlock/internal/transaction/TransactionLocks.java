@@ -17,7 +17,7 @@ import io.github.redlock.internal.scope.LockScope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scopes that one blocking or reactive transaction retains until it completes. This
+ * The scopes that one blocking or reactive transaction keeps until it completes. This
  * class is thread-safe.
  */
 final class TransactionLocks {
@@ -27,8 +27,8 @@ final class TransactionLocks {
 	private boolean drained;
 
 	/**
-	 * Retain a scope. A transaction can reenter a lock any number of times, so a scope is
-	 * skipped if an equivalent one is already retained.
+	 * Keep a scope. A loop in one transaction can reenter a lock a million times, so a
+	 * scope is skipped if an equivalent one is already kept.
 	 */
 	synchronized void keep(LockScope scope) {
 		Use use = new Use(scope.locks(), scope.claim().isRead(), scope.claim().guardsCommit());
@@ -46,8 +46,8 @@ final class TransactionLocks {
 	}
 
 	/**
-	 * Return the retained scopes, most recent first. The caller must release each of
-	 * them. Later calls return an empty list.
+	 * Remove and return the kept scopes, most recent first. The caller must release each
+	 * of them. No scope is kept after this call.
 	 */
 	synchronized List<LockScope> drain() {
 		List<LockScope> scopes = new ArrayList<>(this.kept.values());
@@ -58,8 +58,11 @@ final class TransactionLocks {
 	}
 
 	/**
-	 * Return the exception with which to roll back a transaction that runs under the
-	 * given scopes, or {@code null} if none of the required locks is lost.
+	 * Check the scopes of a transaction for a lost lock that must prevent its commit. If
+	 * there is one, and nothing has committed under these locks, also mark them as rolled
+	 * back, so that {@code unlock()} can tell its caller that a retry is safe.
+	 * @return the exception with which to roll back, or {@code null} if no such lock is
+	 * lost
 	 */
 	static @Nullable LockLostException recordRollbackIfLost(List<LockScope> scopes) {
 		for (LockScope scope : scopes) {
@@ -84,8 +87,10 @@ final class TransactionLocks {
 	}
 
 	/**
-	 * Record the commit of an inner transaction for the locks that are only kept. Running
-	 * scopes guard the inner transaction themselves, unless it is deliberately unguarded.
+	 * Record that a {@code REQUIRES_NEW} transaction is committing while this one keeps
+	 * its locks. A retry after a later loss would repeat that commit, so it must not be
+	 * reported as safe. The inner transaction marks the running scopes itself, unless it
+	 * is in {@code CurrentLock.unguarded}.
 	 */
 	void markKeptCommitted() {
 		markCommitted(scopes().stream().filter((scope) -> !scope.isRunning()).toList());
