@@ -6,6 +6,7 @@
 package io.github.redlock.internal.client;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,6 +22,7 @@ import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
  * Tests for {@link DefaultRedlockBuilder}, including the {@link RedlockStatus} that an
@@ -105,6 +107,37 @@ class DefaultRedlockBuilderTests {
 		redlock.acquire("a", TTL);
 		assertThat(DefaultRedlock.describe(redlock.status()))
 			.hasToString("orders: 3 nodes, quorum 2, 2 available (node0 unavailable, node1, node2)");
+	}
+
+	@Test
+	void closingClientTwiceClosesNodesOnlyOnce() {
+		List<String> closed = new ArrayList<>();
+		DefaultRedlock redlock = TestClients.builder()
+			.time(this.time)
+			.nodes(List.of(new FakeLockNode("node", this.time) {
+				@Override
+				public void close() {
+					closed.add(name());
+				}
+			}))
+			.assemble();
+		redlock.close();
+		redlock.close();
+		assertThat(closed).containsExactly("node");
+	}
+
+	@Test
+	void builderRejectsInvalidSettings() {
+		DefaultRedlockBuilder builder = TestClients.builder();
+		assertThatIllegalArgumentException().isThrownBy(builder::assemble).withMessageContaining("nodes");
+		builder.nodes(List.of(this.node)).ttl(Duration.ofMillis(1));
+		assertThatIllegalArgumentException().isThrownBy(builder::assemble).withMessageContaining("ttl");
+		assertThatIllegalArgumentException().isThrownBy(() -> builder.commandTimeout(Duration.ZERO))
+			.withMessageContaining("commandTimeout");
+		for (double fraction : new double[] { 0, -1, 0.91, Double.NaN }) {
+			assertThatIllegalArgumentException().isThrownBy(() -> builder.autoExtendAfter(fraction))
+				.withMessageContaining("autoExtendAfter");
+		}
 	}
 
 }
