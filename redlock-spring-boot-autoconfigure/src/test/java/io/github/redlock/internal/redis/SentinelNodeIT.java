@@ -123,11 +123,19 @@ class SentinelNodeIT {
 		return sentinels.stream().map(SentinelProcess::port).toList();
 	}
 
-	@ParameterizedTest
-	@CsvSource({ "jedis,false,true", "jedis,true,true", "jedis,true,false", "lettuce,false,true", "lettuce,false,false",
-			"lettuce,true,true", "lettuce,true,false" })
+	@ParameterizedTest(name = "{0} with {1}")
+	@CsvSource(textBlock = """
+			# case,                                  driver,  application's factory, planned
+			planned failover,                        jedis,   false, true
+			planned failover on a shared factory,    jedis,   true,  true
+			frozen master on a shared factory,       jedis,   true,  false
+			planned failover,                        lettuce, false, true
+			frozen master,                           lettuce, false, false
+			planned failover on a shared factory,    lettuce, true,  true
+			frozen master on a shared factory,       lettuce, true,  false
+			""")
 	@Tag("long")
-	void locksOnNewMasterAfterFailover(String driver, boolean applicationFactory, boolean planned) {
+	void locksOnNewMasterAfterFailover(String name, String driver, boolean applicationFactory, boolean planned) {
 		RedisSentinel sentinel = this.opened.add(new RedisSentinel());
 		runner(sentinel, driver, applicationFactory).run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);

@@ -25,17 +25,23 @@ class ServerCheckTests {
 
 	private final ServerIdentities identities = new ServerIdentities();
 
-	@ParameterizedTest
-	@CsvSource({ "run_id:a, 0,", "'', 0, run_id", "run_id:a aof_enabled:0, 0, appendonly",
-			"run_id:a aof_enabled:0, 30,", "run_id:a maxmemory:9 maxmemory_policy:volatile-lru, 30, volatile-lru",
-			"run_id:a maxmemory:0 maxmemory_policy:volatile-lru, 0,",
-			"run_id:a maxmemory:9 maxmemory_policy:noeviction, 0,",
-			"run_id:a redis_version:8.6.2 io_threads_active:1, 0, io-threads",
-			"run_id:a redis_version:8.6.2 io_threads_active:1, 30,",
-			"run_id:a redis_version:8.8.0 io_threads_active:0, 0,",
-			"run_id:a redis_version:8.0.2 io_threads_active:1, 0,",
-			"run_id:a valkey_version:9.1.0 io_threads_active:1, 0," })
-	void warnsAboutUnsafeSettings(String info, int quarantine, String warning) {
+	@ParameterizedTest(name = "{0}")
+	@CsvSource(textBlock = """
+			# case,                         INFO,                                               quarantine, warning
+			safe server,                    run_id:a,                                           0,
+			no run ID,                      '',                                                 0,  run_id
+			no persistence,                 run_id:a aof_enabled:0,                             0,  appendonly
+			no persistence but quarantine,  run_id:a aof_enabled:0,                             30,
+			eviction,                       run_id:a maxmemory:9 maxmemory_policy:volatile-lru, 30, volatile-lru
+			eviction policy without limit,  run_id:a maxmemory:0 maxmemory_policy:volatile-lru, 0,
+			limit without eviction,         run_id:a maxmemory:9 maxmemory_policy:noeviction,   0,
+			I/O threads,                    run_id:a redis_version:8.6.2 io_threads_active:1,   0,  io-threads
+			I/O threads but quarantine,     run_id:a redis_version:8.6.2 io_threads_active:1,   30,
+			no I/O threads,                 run_id:a redis_version:8.8.0 io_threads_active:0,   0,
+			I/O threads of older Redis,     run_id:a redis_version:8.0.2 io_threads_active:1,   0,
+			I/O threads of Valkey,          run_id:a valkey_version:9.1.0 io_threads_active:1,  0,
+			""")
+	void warnsAboutUnsafeSettings(String name, String info, int quarantine, String warning) {
 		assertThat(check(info + " uptime_in_seconds:99", quarantine)).isNull();
 		assertThat(this.identities.warnings("node")).hasSize((warning != null) ? 1 : 0)
 			.allMatch((text) -> text.contains(warning));
