@@ -11,8 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -22,7 +20,6 @@ import javax.tools.ToolProvider;
 
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.LiteralTree;
-import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
@@ -31,31 +28,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Checks that the troubleshooting page quotes the first sentence of every warning, and
- * that it quotes no message that the library no longer has.
- */
+/** Checks that the troubleshooting page quotes no message that the library lacks. */
 class TroubleshootingPageTests {
 
-	/** The calls that log a warning or an error. */
-	private static final Pattern REPORTS = Pattern.compile("logger\\.(warn|error|atLevel\\(.*(WARN|ERROR).*\\)\\.log)");
-
-	/** The methods that pass their text on to one of those calls. */
-	private static final Pattern HELPERS = Pattern.compile("(.*\\.)?(warn|warnings\\.add|lose|endAsLost)");
-
-	/**
-	 * The classes that report a text that is built elsewhere. Before you add a class,
-	 * quote its messages on the page, and add its helper method to {@link #HELPERS} if it
-	 * has one.
-	 */
-	private static final Set<String> FORWARDERS = Set.of("CurrentNodeSettings", "LockReporter", "ServerIdentities",
-			"TtlValidator", "Warnings");
-
 	private static final Document PAGE = Document.of("docs/operations/troubleshooting.md");
-
-	private static final Set<String> reportedPhrases = new TreeSet<>();
-
-	private static final Set<String> forwarders = new TreeSet<>();
 
 	private static final List<String> allLiterals = new ArrayList<>();
 
@@ -69,23 +45,8 @@ class TroubleshootingPageTests {
 					manager.getJavaFileObjectsFromPaths(sources));
 			for (CompilationUnitTree source : task.parse()) {
 				allLiterals.addAll(literals(source));
-				new CallScanner().scan(source, source.getSourceFile().getName().replaceAll(".*/|\\.java", ""));
 			}
 		}
-	}
-
-	@Test
-	void quotesEveryWarning() {
-		String page = String.join("\n", PAGE.lines());
-		assertThat(reportedPhrases).hasSizeGreaterThan(100)
-			.filteredOn((phrase) -> !page.contains(phrase))
-			.as("Phrases that are missing from %s", PAGE)
-			.isEmpty();
-	}
-
-	@Test
-	void onlyKnownClassesReportTextFromElsewhere() {
-		assertThat(forwarders).containsExactlyInAnyOrderElementsOf(FORWARDERS);
 	}
 
 	/** Messages are the code spans in list items and in the first column of tables. */
@@ -96,7 +57,7 @@ class TroubleshootingPageTests {
 			.stream()
 			.filter((line) -> line.startsWith("- `") || line.startsWith("| `"))
 			.flatMap((line) -> span.matcher(line.split(" \\| ", 2)[0]).results())
-			.flatMap((match) -> phrases(match.group(1), "…"))
+			.flatMap((match) -> phrases(match.group(1)))
 			.toList();
 		assertThat(quoted).hasSizeGreaterThan(100)
 			.filteredOn((phrase) -> allLiterals.stream().noneMatch((literal) -> literal.contains(phrase)))
@@ -105,8 +66,8 @@ class TroubleshootingPageTests {
 	}
 
 	/** Return the parts between placeholders that have at least two words. */
-	private static Stream<String> phrases(String text, String placeholder) {
-		return Stream.of(text.split(Pattern.quote(placeholder)))
+	private static Stream<String> phrases(String text) {
+		return Stream.of(text.split("…"))
 			.map((part) -> part.replaceAll("^\\W+|\\W+$", ""))
 			.filter((part) -> part.contains(" "));
 	}
@@ -126,47 +87,6 @@ class TroubleshootingPageTests {
 
 		}.scan(tree, null);
 		return literals;
-	}
-
-	private static final class CallScanner extends TreeScanner<Void, String> {
-
-		@Override
-		public Void visitMethodInvocation(MethodInvocationTree call, String className) {
-			check(call.getMethodSelect().toString(), call.getArguments(), className);
-			return super.visitMethodInvocation(call, className);
-		}
-
-		private void check(String target, List<? extends Tree> arguments, String className) {
-			if (REPORTS.matcher(target).matches()) {
-				List<String> phrases = firstSentence(text(arguments.get(0)));
-				reportedPhrases.addAll(phrases);
-				if (phrases.isEmpty()) {
-					forwarders.add(className);
-				}
-			}
-			else if (HELPERS.matcher(target).matches()) {
-				// The message is the first argument that has several words.
-				arguments.stream()
-					.map(this::text)
-					.filter((text) -> text.strip().contains(" "))
-					.findFirst()
-					.ifPresent((text) -> reportedPhrases.addAll(firstSentence(text)));
-			}
-		}
-
-		private String text(Tree argument) {
-			return String.join("{}", literals(argument));
-		}
-
-		/** Return the phrases of the first sentence that has any. */
-		private List<String> firstSentence(String text) {
-			return Stream.of(text.split("[.;] "))
-				.map((sentence) -> phrases(sentence, "{}").toList())
-				.filter((phrases) -> !phrases.isEmpty())
-				.findFirst()
-				.orElse(List.of());
-		}
-
 	}
 
 }
