@@ -44,7 +44,15 @@ import org.slf4j.Logger;
  * then wait or fail as the {@link Backoff} says.</li>
  * </ol>
  * {@link SplitVote}, {@link TokenCorrection} and {@link PermitIndexes} make the special
- * decisions.
+ * decisions. The steps of the published Redlock algorithm are in these places:
+ *
+ * <pre>
+ * read the clock               the constructor of Attempt
+ * ask all nodes                sendAttempt, and then uncontended.lua or acquire.lua
+ * require a majority in time   VotingRound.isWon and onGranted
+ * compute the validity         Validity.deadline, which Renewal tracks
+ * undo a failed attempt        Attempt.rollBack and Attempt.release
+ * </pre>
  * <p>
  * This class is a state machine whose {@link #advance} method never blocks, so blocking
  * and asynchronous calls can share it. That method is called by the waiting thread, by a
