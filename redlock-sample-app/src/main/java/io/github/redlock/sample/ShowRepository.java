@@ -70,16 +70,8 @@ public class ShowRepository {
 			.update();
 	}
 
-	boolean hasReport(long period) {
-		return this.jdbc.sql("SELECT COUNT(*) FROM report WHERE period = :period")
-			.param("period", period)
-			.query(Integer.class)
-			.single() > 0;
-	}
-
-	void addReport(long period, String text, String author) {
-		this.jdbc.sql("INSERT INTO report (period, text, author) VALUES (:period, :text, :author)")
-			.param("period", period)
+	void addReport(String text, String author) {
+		this.jdbc.sql("INSERT INTO report (text, author) VALUES (:text, :author)")
 			.param("text", text)
 			.param("author", author)
 			.update();

@@ -13,6 +13,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -37,7 +40,6 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -131,7 +133,18 @@ class TicketShopIT {
 			job.writeReport();
 			return reports.getAsInt() > 0;
 		});
-		assertThatNoException().as("second run in the same period").isThrownBy(job::writeReport);
+	}
+
+	@Test
+	@Tag("long")
+	void eachScheduledTimeGivesOneReport() {
+		JdbcClient jdbc = first.getBean(JdbcClient.class);
+		jdbc.sql("DELETE FROM report").update();
+		// A duplicate of the first or second report would precede the third one.
+		List<LocalDateTime> times = await().atMost(Duration.ofMinutes(1))
+			.until(() -> jdbc.sql("SELECT written_at FROM report").query(LocalDateTime.class).list(),
+					(written) -> written.size() >= 3);
+		assertThat(times).map((time) -> time.toEpochSecond(ZoneOffset.UTC) / 10).doesNotHaveDuplicates();
 	}
 
 	@Test
