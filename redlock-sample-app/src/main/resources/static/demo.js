@@ -211,6 +211,8 @@ function renderResult(sale) {
 	const result = byId("result");
 	result.className = "result"
 		+ (!sale || sale.running ? "" : sale.oversold > 0 ? " bad" : sale.failed > 0 ? " warning" : " good");
+	// This result stays on the page if a later sale with the lock is rejected.
+	const label = sale && !sale.locked ? "Without the lock: " : "";
 	if (!sale) {
 		setText(result, "No sale has been run yet.");
 	}
@@ -218,14 +220,14 @@ function renderResult(sale) {
 		setText(result, "Selling " + (sale.locked ? "with" : "without") + " the lock to " + sale.buyers + " buyers…");
 	}
 	else if (sale.oversold > 0) {
-		setText(result, sale.sold + " tickets sold for " + sale.capacity + " seats: " + sale.oversold + " oversold.");
+		setText(result, label + sale.sold + " tickets sold for " + sale.capacity + " seats: " + sale.oversold + " oversold.");
 	}
 	else if (sale.noQuorum > 0) {
 		setText(result, sale.sold + " of " + sale.capacity + " seats sold. Nothing was oversold, but " + sale.noQuorum
 			+ " purchases failed for lack of a quorum.");
 	}
 	else {
-		setText(result, sale.sold + " of " + sale.capacity + " seats sold with no overselling.");
+		setText(result, label + sale.sold + " of " + sale.capacity + " seats sold with no overselling.");
 	}
 }
 

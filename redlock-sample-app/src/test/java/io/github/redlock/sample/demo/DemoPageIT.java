@@ -170,6 +170,7 @@ class DemoPageIT {
 	void saleWithoutLockOversells() {
 		this.page.click("#sale-unlocked");
 		waitFor(this.page, containsText("#result", "oversold"));
+		assertThat(this.page.text("#result")).startsWith("Without the lock: ");
 		assertThat(Integer.parseInt(statistic("Oversold", 2))).isPositive();
 		assertThat(this.page.isTrue("document.querySelector('.line.unlocked')")).isTrue();
 	}
