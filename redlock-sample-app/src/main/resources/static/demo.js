@@ -293,7 +293,12 @@ function render() {
 function connect() {
 	const stream = new EventSource("demo/stream");
 	stream.addEventListener("state", (event) => {
-		state = JSON.parse(event.data);
+		const received = JSON.parse(event.data);
+		if (received.instances.length === 0) {
+			// No instance has reported its nodes yet, so there is nothing to show.
+			return;
+		}
+		state = received;
 		document.body.classList.add("live");
 		render();
 	});

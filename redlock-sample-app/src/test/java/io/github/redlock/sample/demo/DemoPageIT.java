@@ -176,6 +176,19 @@ class DemoPageIT {
 	}
 
 	@Test
+	void ignoresStateInWhichNoInstanceHasReported() {
+		this.page.evaluate("""
+				window.EventSource = class extends EventTarget { constructor() { super(); window.stream = this; } };
+				import('./demo.js?again').then(() => {
+					stream.dispatchEvent(new MessageEvent('state', { data: '{"instances": []}' }));
+					window.dispatched = true;
+				});
+				true""");
+		waitFor(this.page, "window.dispatched === true");
+		assertThat(this.page.errors()).isEmpty();
+	}
+
+	@Test
 	void fencingScenarioRejectsStaleWrite() {
 		this.page.click("#fencing-start");
 		waitFor(this.page, "document.querySelector('#steps li[aria-current]')");
