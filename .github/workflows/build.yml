@@ -18,7 +18,8 @@ jobs:
   build:
     name: Java ${{ matrix.java }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    # .ci/run takes about an hour on two fast cores. Allow for a runner that is half as fast.
+    timeout-minutes: 150
     strategy:
       fail-fast: false
       matrix:
