@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs why transactions could not be fenced. Some databases reject all further statements
- * of such a transaction, so its caller can get a different exception. Each kind of
- * failure is logged only once per minute, because most calls can fail in the same way.
+ * Logs why transactions could not be fenced. The caller may never see that cause, because
+ * PostgreSQL rejects all further statements with a different error. Each kind of failure
+ * is logged only once per minute, because most calls can fail in the same way.
  * Thread-safe.
  */
 final class FencingFailureLog {
@@ -30,7 +30,7 @@ final class FencingFailureLog {
 
 	private final LongSupplier clock;
 
-	/** The limits by exception type and SQL error. */
+	/** When each kind of failure may be logged again, by exception type and SQL error. */
 	private final Map<String, Limit> limits = new ConcurrentHashMap<>();
 
 	FencingFailureLog(LongSupplier clock) {

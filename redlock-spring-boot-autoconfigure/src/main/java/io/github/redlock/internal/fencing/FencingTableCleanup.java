@@ -30,7 +30,10 @@ public final class FencingTableCleanup {
 
 	private static final long MAX_INTERVAL_NANOS = Duration.ofHours(1).toNanos();
 
-	/** The rows to delete in one transaction. Few, because their resources must wait. */
+	/**
+	 * The number of rows to delete in one transaction. It is small, because a locked
+	 * method that needs one of these rows waits until that transaction commits.
+	 */
 	private static final int BATCH_SIZE = 100;
 
 	private final JdbcTemplate jdbc;
@@ -49,7 +52,9 @@ public final class FencingTableCleanup {
 		this.time = time;
 	}
 
-	/** Schedule the first run, unless the database lacks the required syntax. */
+	/**
+	 * Schedule the first run, unless the database does not support {@code SKIP LOCKED}.
+	 */
 	public void start() {
 		try {
 			// Try the query with a key that matches no row.

@@ -27,7 +27,10 @@ import org.springframework.util.ClassUtils;
  */
 public final class LazyRouting {
 
-	/** Data sources that always connect to the same database. Subclasses may not. */
+	/**
+	 * Data sources that always connect to the same database. Their subclasses do not
+	 * count, because a subclass could route.
+	 */
 	private static final Set<String> FIXED = Set.of("com.zaxxer.hikari.HikariDataSource",
 			"org.apache.commons.dbcp2.BasicDataSource", "org.apache.tomcat.jdbc.pool.DataSource",
 			"com.mchange.v2.c3p0.ComboPooledDataSource", "org.springframework.jdbc.datasource.DriverManagerDataSource",
@@ -36,10 +39,7 @@ public final class LazyRouting {
 	private LazyRouting() {
 	}
 
-	/**
-	 * Return whether code inside a transaction of the manager could still choose its
-	 * route.
-	 */
+	/** Return whether the database may be chosen only after a transaction has begun. */
 	public static boolean isPossible(PlatformTransactionManager manager, DataSource dataSource) {
 		DataSource lazyTarget = lazyTarget(dataSource);
 		return (lazyTarget != null) ? !isFixed(lazyTarget) : !isFixed(dataSource) && connectsLazily(manager);

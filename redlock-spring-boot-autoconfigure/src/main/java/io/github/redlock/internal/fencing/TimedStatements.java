@@ -30,7 +30,10 @@ final class TimedStatements {
 
 	private static final Logger logger = LoggerFactory.getLogger(TimedStatements.class);
 
-	/** Some drivers store a timeout in milliseconds as an {@code int}. */
+	/**
+	 * Longer timeouts are omitted, because some drivers overflow when they convert them
+	 * to milliseconds.
+	 */
 	private static final Duration MAX_QUERY_TIMEOUT = Duration.ofSeconds(Integer.MAX_VALUE / 1000);
 
 	private final DataSource dataSource;
@@ -43,8 +46,8 @@ final class TimedStatements {
 
 			@Override
 			protected void applyStatementSettings(Statement statement) {
-				// Do not apply the transaction's timeout here. execute() applies it after
-				// it has read the timeout to restore.
+				// JdbcTemplate would set the transaction's timeout here. execute() does
+				// that instead, after it has saved the statement's original timeout.
 			}
 
 		};

@@ -227,8 +227,8 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 	}
 
 	/**
-	 * Join the lock value of another local reader, waiting briefly for that lock value if
-	 * it has been requested. A reader never gives up without an attempt of its own.
+	 * Share the lock of another local reader, and wait briefly if that reader's attempt
+	 * is still running. A reader never gives up without an attempt of its own.
 	 */
 	private void joinReadersOrAttempt() {
 		// Check the queue first. A reader offers its lock value before it leaves the

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks one lock value on the nodes, from the attempt to acquire the lock until every
  * node has confirmed the release. If the lock is handed off within this process, several
- * consecutive holders share one lock value.
+ * consecutive holders share this object.
  * <p>
  * Only the current holders modify the request and the time of confirmation.
  * {@link ManagedNode} records what was sent.

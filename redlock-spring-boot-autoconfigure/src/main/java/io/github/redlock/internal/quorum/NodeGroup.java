@@ -143,14 +143,14 @@ public final class NodeGroup {
 	}
 
 	/**
-	 * Release a lock value on all nodes without waiting for their votes.
+	 * Release the keys of a lock value on all nodes, without waiting for their votes.
 	 */
 	public void releaseInBackground(LockValue lockValue) {
 		release(lockValue, Duration.ZERO, null);
 	}
 
 	/**
-	 * Release a lock value on all nodes.
+	 * Release the keys of a lock value on all nodes.
 	 * @param keep how long the nodes keep the keys, or zero to delete them immediately
 	 * @param owner the object to notify of each vote, or {@code null} to ignore the votes
 	 */

@@ -57,9 +57,10 @@ import org.jspecify.annotations.Nullable;
  * sends nothing.</li>
  * <li>Another task that calls the method gets its own use of the same entry. A second
  * execution of the first task is rejected, because the entry already lists its task.</li>
- * <li>A request that does not get its lock lowers the count. When no use is left, the
- * entry is removed and its key deleted, so that another instance can run that time.
- * Otherwise, both expire one minute after the following time.</li>
+ * <li>A request that does not get its lock lowers the count, and a use ends at zero. When
+ * an entry has no use left, it is removed and its key deleted, so that another instance
+ * can run that time. Otherwise, the entry and its key expire one minute after the
+ * following time.</li>
  * </ol>
  * Each resource has its own key, so that keys need no common hash slot. They are reserved
  * in a fixed order, so that simultaneous instances cannot each obtain only some of them.

@@ -23,8 +23,9 @@ import io.github.redlock.LockLostException;
  * follow, it finds no scope. It should still throw a {@link LockLostException} instead of
  * claiming that the thread never held the lock, so this class remembers the loss.
  * <p>
- * A {@code Lock} that uses the fencing table does not come here when it expires. It stays
- * on its thread, so that a late holder cannot commit.
+ * The same applies after {@code isHeldByCurrentThread()} has ended a lost hold. Without
+ * that call, a {@code Lock} that uses the fencing table stays on its thread when it
+ * expires, so that a late holder cannot commit.
  * <p>
  * Only the latest {@value #MAX_LOSSES} losses are remembered, because leases that are
  * never unlocked would otherwise accumulate. This class is thread-safe.
@@ -32,8 +33,9 @@ import io.github.redlock.LockLostException;
 final class ExpiredLocks {
 
 	/**
-	 * The latest losses, most recent first. Each is stored as a list of JDK types, so
-	 * that an idle thread does not retain this library's class loader.
+	 * The latest losses, most recent first. Each {@link Loss} is stored as a plain list.
+	 * An instance of our own class in a thread local would keep the class loader alive
+	 * after the application is undeployed.
 	 */
 	private static final ThreadLocal<Deque<List<Object>>> LOSSES = ThreadLocal.withInitial(ArrayDeque::new);
 
@@ -88,8 +90,8 @@ final class ExpiredLocks {
 	}
 
 	/**
-	 * Record that the thread has committed a transaction, so that none of these losses
-	 * claims a complete rollback and invites a retry.
+	 * Clear the rolled-back flag of each remembered loss. The thread has since committed
+	 * a transaction, so a retry could repeat work.
 	 */
 	void markCommitted() {
 		synchronized (this.losses) {

@@ -155,9 +155,9 @@ public final class FutureSection<T extends @Nullable Object> {
 	}
 
 	/**
-	 * Surrounds the start of the work or its fallback, for example with the
-	 * {@code TaskDecorator} beans of the application. Failures are reported through the
-	 * returned stage, and never thrown.
+	 * Wraps the call that starts the work or its fallback, for example to apply the
+	 * {@code TaskDecorator} beans of the application. It reports a failure through the
+	 * returned stage instead of throwing it.
 	 *
 	 * @param <R> the type of the result
 	 */

@@ -43,8 +43,8 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
 	/**
-	 * How long a transaction waits for {@linkplain #awaitCanceledWork() canceled work}.
-	 * That work normally needs microseconds, so this allows for a delay of its thread.
+	 * How long a transaction delays its end after its work was canceled, so that a
+	 * statement that is just being sent still runs inside it.
 	 */
 	private static final Duration CANCELLATION_GRACE = Duration.ofMillis(100);
 
@@ -137,9 +137,9 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	}
 
 	/**
-	 * Spring skips {@link #afterCompletion} after some failures of a commit or of its
-	 * callbacks, and if an inner transaction is canceled. Without this check, the locks
-	 * would then be renewed forever.
+	 * Check every second whether the transaction has ended, and release its locks if so.
+	 * Spring skips {@link #afterCompletion} after some failures of a commit, and if an
+	 * inner transaction is canceled. The locks would then be renewed forever.
 	 * @param remaining how long the transaction may outlast its subscription
 	 */
 	private synchronized void scheduleCheck(DefaultLockHandle lock, Duration remaining) {
@@ -198,8 +198,9 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	}
 
 	/**
-	 * Canceled work can still be sending a statement on another thread. If that statement
-	 * followed the end of the transaction, it would be committed without the lock.
+	 * Delay the end of the transaction if its work was canceled. That work can still be
+	 * sending a statement on another thread. After the transaction, the statement would
+	 * be committed on its own, without the lock.
 	 */
 	private Mono<Void> awaitCanceledWork() {
 		DefaultLockHandle canceled = heldLocks().filter(DefaultLockHandle::isCanceled).findAny().orElse(null);
@@ -222,15 +223,16 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	}
 
 	/**
-	 * Decorate a transactional publisher so that its transaction knows when it has ended,
-	 * and so that it fails if the release after the commit reveals a lost lock. A
-	 * synchronization cannot report that to the subscriber.
+	 * Decorate a transactional publisher for two purposes. The guard learns when the
+	 * subscription ends, in case Spring skips its callbacks. And if the release after the
+	 * commit reveals a lost lock, the publisher fails, which a synchronization could not
+	 * achieve.
 	 */
 	static <T> Flux<T> owning(Publisher<T> transaction, Warnings warnings) {
 		return Flux.deferContextual((view) -> {
-			// If this publisher joins an outer transaction, create its guard now.
-			// Otherwise, that guard would find the Owner below, and release its locks
-			// when this inner publisher ends.
+			// If an outer transaction exists, create its guard before we put our Owner
+			// into the context. Otherwise, that guard would take our Owner for its own,
+			// and release its locks when this inner publisher ends.
 			findOrBegin(view, warnings);
 			Owner owner = new Owner();
 			return Flux.from(transaction)

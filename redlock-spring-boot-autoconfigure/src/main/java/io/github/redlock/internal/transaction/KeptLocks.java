@@ -70,14 +70,18 @@ public final class KeptLocks {
 	}
 
 	/**
-	 * Record that a transaction is about to commit while these locks are kept, so that a
-	 * later loss of one of them is not reported as safe to retry.
+	 * Mark the kept locks as committed, because a transaction is about to commit. If one
+	 * of them is lost later, its exception then warns that a retry could repeat work.
 	 */
 	synchronized void markCommitted() {
 		this.transactions.forEach(TransactionLocks::markKeptCommitted);
 	}
 
-	/** Reenter a kept lock as soon as it is unused, or acquire the lock. */
+	/**
+	 * Enter the scope of a call. If the transaction keeps the lock and no other call is
+	 * using it, reenter it. Otherwise, request it from the nodes, and reenter it if it
+	 * becomes unused in the meantime.
+	 */
 	public synchronized CompletableFuture<LockScope> enter(LockClaim claim) {
 		LockScope reentered = reenter(claim);
 		if (reentered != null) {

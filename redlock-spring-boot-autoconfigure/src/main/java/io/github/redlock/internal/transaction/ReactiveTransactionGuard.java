@@ -39,8 +39,9 @@ import org.springframework.transaction.reactive.TransactionalOperator;
 final class ReactiveTransactionGuard {
 
 	/**
-	 * The invocation attribute that {@link InnerAdvice} sets. If it is set as soon as the
-	 * transaction advice returns, the transaction manager is a blocking one.
+	 * The invocation attribute that shows that the method has been called. A blocking
+	 * transaction manager calls it immediately, and a reactive one only on subscription,
+	 * so the attribute tells the two apart.
 	 */
 	private static final String INVOKED = ReactiveTransactionGuard.class.getName() + ".invoked";
 

@@ -87,10 +87,10 @@ final class TransactionLocks {
 	}
 
 	/**
-	 * Record that a {@code REQUIRES_NEW} transaction is committing while this one keeps
-	 * its locks. A retry after a later loss would repeat that commit, so it must not be
-	 * reported as safe. The inner transaction marks the running scopes itself, unless it
-	 * is in {@code CurrentLock.unguarded}.
+	 * Mark the locks that are only kept as committed, because a {@code REQUIRES_NEW}
+	 * transaction is committing inside this one. If one of them is lost later, its
+	 * exception then warns that a retry could repeat work. The inner transaction marks
+	 * the running scopes itself.
 	 */
 	void markKeptCommitted() {
 		markCommitted(scopes().stream().filter((scope) -> !scope.isRunning()).toList());

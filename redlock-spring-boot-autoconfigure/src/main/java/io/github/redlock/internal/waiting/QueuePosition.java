@@ -63,13 +63,13 @@ public final class QueuePosition {
 		return this.settings.isRead() && this.settings.autoExtend() && this.settings.mayWait();
 	}
 
-	/** Join the active readers, of which only the first one requests a lock value. */
+	/** Join the active readers, of which only the first one asks the nodes. */
 	public void followReaders() {
 		Objects.requireNonNull(this.queue).addReader(this.waiter, this.settings.ttl());
 	}
 
 	/**
-	 * Return whether an earlier reader is still requesting a lock value for this caller.
+	 * Return whether an earlier reader is still asking the nodes for this caller.
 	 */
 	public boolean isFollowing() {
 		return Objects.requireNonNull(this.queue).isFollowing(this.waiter);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lock value of a read lock that other readers in this process can join without
  * contacting the nodes. Joining bypasses the writers in other processes, so the limits of
- * a {@link Handoff} apply. Each reader extends the lock value independently, and the last
+ * a {@link Handoff} apply. Each reader extends the keys independently, and the last
  * reader to leave releases it.
  * <p>
  * Thread-safe. Requests are sent while holding this object's monitor, so that the last
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SharedLockValue {
 
-	/** The voting round in which a quorum granted the lock value. */
+	/** The voting round in which a quorum granted the lock. */
 	public final VotingRound votes;
 
 	private final NodeGroup nodes;
@@ -47,7 +47,7 @@ public final class SharedLockValue {
 	private long keepUntil;
 
 	/**
-	 * Create a lock value with one reader.
+	 * Start sharing a granted lock, with one reader.
 	 * @param onClose called when no further reader can join
 	 */
 	SharedLockValue(NodeGroup nodes, VotingRound votes, LockSettings settings, Consumer<SharedLockValue> onClose) {
@@ -83,7 +83,7 @@ public final class SharedLockValue {
 	/**
 	 * Remove a reader. The last reader releases the lock value. Any other reader sends an
 	 * extension instead, which applies its delay and shows whether the keys still exist.
-	 * As in a handoff, that request is omitted if the lock value has just been granted.
+	 * As in a handoff, that request is omitted if the lock has just been granted.
 	 * @param keep how long the resource must remain locked
 	 * @param owner receives the votes, or {@code null} to ignore them
 	 * @return whether a request was sent

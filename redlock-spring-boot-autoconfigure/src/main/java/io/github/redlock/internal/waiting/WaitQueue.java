@@ -75,7 +75,7 @@ public final class WaitQueue {
 	@GuardedBy("this")
 	private final Deque<Integer> freedIndexes = new ArrayDeque<>(0);
 
-	/** The reader that requests a lock value for the others, followed by those others. */
+	/** The reader that asks the nodes for the others, followed by those others. */
 	@GuardedBy("this")
 	private final List<Waiter> readers = new ArrayList<>(0);
 
@@ -117,7 +117,7 @@ public final class WaitQueue {
 		}
 	}
 
-	/** Return whether a reader is waiting for the lock value of an earlier reader. */
+	/** Return whether a reader is waiting for the attempt of an earlier reader. */
 	synchronized boolean isFollowing(Waiter reader) {
 		return this.readers.indexOf(reader) > 0;
 	}
