@@ -342,6 +342,19 @@ class JpaIT {
 		}
 
 		@Test
+		void lockedMethodGetsEntityThatRequestHasLoadedBefore() {
+			Items items = this.context.getBean(Items.class);
+			Shop shop = shop();
+			inView((entities) -> {
+				Item item = items.findById(1L).orElseThrow();
+				if (item.sold < 100) {
+					shop.buy();
+				}
+				assertThat(item.sold).as("the locked method has changed the same object").isOne();
+			});
+		}
+
+		@Test
 		void rejectsUpdateOfStaleEntityAfterLockedMethodHasReturned() {
 			// Start without a snapshot, which would hide the change.
 			inView((entities) -> {
