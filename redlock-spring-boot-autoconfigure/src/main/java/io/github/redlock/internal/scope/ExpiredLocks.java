@@ -23,9 +23,10 @@ import io.github.redlock.LockLostException;
  * follow, it finds no scope. It should still throw a {@link LockLostException} instead of
  * claiming that the thread never held the lock, so this class remembers the loss.
  * <p>
- * The same applies after {@code isHeldByCurrentThread()} has ended a lost hold. Without
- * that call, a {@code Lock} that uses the fencing table stays on its thread when it
- * expires, so that a late holder cannot commit.
+ * A loss is also remembered when {@code isHeldByCurrentThread()} finds the lock lost and
+ * ends its scope. That is the only way in which an expired {@code Lock} that uses the
+ * fencing table gets here. Such a lock otherwise stays on its thread until
+ * {@code unlock()}, so that a late holder cannot commit.
  * <p>
  * Only the latest {@value #MAX_LOSSES} losses are remembered, because leases that are
  * never unlocked would otherwise accumulate. This class is thread-safe.

@@ -104,10 +104,11 @@ public final class KeptLocks {
 	}
 
 	private boolean resume(LockClaim claim, CompletableFuture<LockScope> entry) {
-		// The waiter continues on the callback executor, without this monitor.
 		try {
 			LockScope scope = reenter(claim);
 			if (scope != null) {
+				// Completing the future here would run the waiter's code while we hold
+				// this monitor, so use the callback executor.
 				entry.defaultExecutor().execute(() -> deliver(scope, entry));
 			}
 			return scope != null;

@@ -100,9 +100,10 @@ final class ReactiveTransactionGuard {
 
 	/**
 	 * Runs outside Spring's transaction advice. A retry subscribes to the same publisher
-	 * again, and Spring would then skip the {@link InnerAdvice}, so the second
-	 * transaction would not be guarded. Under a lock, each subscription therefore repeats
-	 * the call.
+	 * again. Spring then proceeds with the same invocation, whose interceptor chain is
+	 * used up, so it would skip the {@link InnerAdvice} and leave the second transaction
+	 * unguarded. Under a lock, each subscription therefore proceeds with a fresh clone of
+	 * the invocation.
 	 */
 	private record OuterAdvice(Warnings warnings) implements MethodInterceptor, Serializable {
 
