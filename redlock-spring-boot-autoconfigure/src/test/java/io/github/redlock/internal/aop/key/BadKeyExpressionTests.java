@@ -83,7 +83,7 @@ class BadKeyExpressionTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "#{method.name}:#{args[0]}", "'a' + targetClass.name + target.tenant", "#item.![id]",
-			"#item[key]", "#item.?[id > 0].size() + 1" })
+			"Method.name + getArgs[0] + class.simpleName", "#item[key]", "#item.?[id > 0].size() + 1" })
 	void acceptsBareNameThatIsNotParameter(String key) {
 		assertThatNoException().isThrownBy(() -> parse(key));
 	}
