@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
@@ -107,6 +108,17 @@ final class PendingReleases {
 	synchronized void purge() {
 		long now = this.time.nanoTime();
 		this.pending.values().removeIf((each) -> each.isObsolete(this.node, now));
+	}
+
+	/**
+	 * Return whether the node accepts requests, although it has not confirmed the release
+	 * of a matching resource.
+	 */
+	synchronized boolean isBehind(Predicate<String> resources) {
+		purge();
+		return this.available.getAsBoolean() && this.pending.keySet()
+			.stream()
+			.anyMatch((value) -> value.request().resources().stream().anyMatch(resources));
 	}
 
 	/**

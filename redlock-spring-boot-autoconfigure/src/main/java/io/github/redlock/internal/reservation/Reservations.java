@@ -33,6 +33,7 @@ import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.lock.Acquirer;
 import io.github.redlock.internal.lock.LockContext;
 import io.github.redlock.internal.lock.Reservation;
+import io.github.redlock.internal.quorum.ManagedNode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +72,8 @@ public final class Reservations {
 
 	private final Acquirer acquirer;
 
+	private final List<ManagedNode> nodes;
+
 	private final TimeSource time;
 
 	private final Executor deliveries;
@@ -80,6 +83,7 @@ public final class Reservations {
 
 	public Reservations(Acquirer acquirer, LockContext context) {
 		this.acquirer = acquirer;
+		this.nodes = context.nodes().members;
 		this.time = context.nodes().time;
 		this.deliveries = context.deliveries();
 	}
@@ -92,6 +96,16 @@ public final class Reservations {
 	public Request request(Execution execution, Object task, ScheduledTime scheduled, List<String> resources,
 			LockOptions options) {
 		return new Request(execution, task, scheduled, resources, options);
+	}
+
+	/**
+	 * Return whether an available node may still have a reservation or a lock of this
+	 * resource that this client has given up.
+	 */
+	public boolean mayHaveLeftKey(String resource) {
+		return this.nodes.stream()
+			.anyMatch((node) -> node.isBehindWithReleases(
+					(name) -> name.equals(resource) || name.startsWith(ScheduledTime.prefixFor(resource))));
 	}
 
 	/** One execution of a task. */

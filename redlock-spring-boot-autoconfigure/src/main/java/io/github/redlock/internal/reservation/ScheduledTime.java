@@ -21,7 +21,11 @@ public record ScheduledTime(Instant due, Instant expiry, Instant now) {
 
 	/** Return the name under which the nodes store the reservation of a resource. */
 	String nameFor(String resource) {
-		return LockRules.RESERVATION + resource + "}:" + this.due;
+		return prefixFor(resource) + this.due;
+	}
+
+	static String prefixFor(String resource) {
+		return LockRules.RESERVATION + resource + "}:";
 	}
 
 	Duration lifetime() {

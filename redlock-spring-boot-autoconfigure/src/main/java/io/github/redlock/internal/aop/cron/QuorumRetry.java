@@ -7,6 +7,7 @@ package io.github.redlock.internal.aop.cron;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.internal.concurrent.Nanos;
@@ -44,6 +45,13 @@ public final class QuorumRetry {
 	/** When the retries end, or {@code null} before the first failure. */
 	private @Nullable Long deadline;
 
+	private @Nullable NoQuorumException previous;
+
+	private BooleanSupplier mayHaveLeftKey = () -> false;
+
+	/** The result of {@link #mayHaveLeftKey} when the current attempt began. */
+	private boolean hadLeftKey;
+
 	public QuorumRetry(CronExecution execution, Object method) {
 		this.execution = execution;
 		this.method = method;
@@ -52,10 +60,12 @@ public final class QuorumRetry {
 	/**
 	 * Pause before the next attempt.
 	 * @param failFastAfter the application's own limit for outages, if any
+	 * @param mayHaveLeftKey tests whether a key of a failed attempt may still exist
 	 * @throws NoQuorumException the given failure, if no time is left or the thread is
 	 * interrupted
 	 */
-	public void pauseOrThrow(NoQuorumException failure, @Nullable Duration failFastAfter, TimeSource time) {
+	public void pauseOrThrow(NoQuorumException failure, @Nullable Duration failFastAfter, TimeSource time,
+			BooleanSupplier mayHaveLeftKey) {
 		boolean firstFailure = this.deadline == null;
 		if (this.deadline == null) {
 			this.deadline = time.nanoTime() + Nanos.of(this.execution.timeLeftForRetries(failFastAfter));
@@ -75,6 +85,23 @@ public final class QuorumRetry {
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 			throw failure;
+		}
+		this.previous = failure;
+		this.mayHaveLeftKey = mayHaveLeftKey;
+		this.hadLeftKey = mayHaveLeftKey.getAsBoolean();
+	}
+
+	/**
+	 * Check a retry that has found its reservation or its lock taken. The key may be a
+	 * leftover of our own failed attempt, because a Redis Cluster accepts new requests
+	 * before the releases for a recovered shard have been resent. The other instances
+	 * have skipped for the same key, so if we did too, the job would silently run
+	 * nowhere.
+	 * @throws NoQuorumException the previous failure, if the key may be ours
+	 */
+	public void checkContention() {
+		if (this.previous != null && (this.hadLeftKey || this.mayHaveLeftKey.getAsBoolean())) {
+			throw this.previous;
 		}
 	}
 

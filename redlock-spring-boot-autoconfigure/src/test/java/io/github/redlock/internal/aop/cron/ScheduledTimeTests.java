@@ -438,6 +438,49 @@ class ScheduledTimeTests {
 			assertThat(this.work.runs).hasSize(1);
 		}
 
+		@Test
+		void retryDoesNotSkipBecauseOfOwnKeyOnRecoveredShard() {
+			this.cluster.nodes().forEach(FakeLockNode::sharded);
+			Instance instance = start(Job.class);
+			at("01:00:00");
+			this.cluster.nodes().forEach((node) -> node.latency(Duration.ofMillis(1), Duration.ofMillis(1)));
+			whenReserved(() -> refuseFor(Duration.ofSeconds(4)));
+			instance.scheduler.runDueTasks();
+			assertThat(this.work.runs).hasSize(1);
+		}
+
+		@Test
+		void retrySkipsAlthoughUnavailableNodeStillHasOwnKey() {
+			Instance instance = start(Job.class);
+			at("01:00:00");
+			this.cluster.nodes().forEach((node) -> node.latency(Duration.ofMillis(1), Duration.ofMillis(1)));
+			whenReserved(() -> {
+				refuse(true);
+				after(Duration.ofSeconds(2),
+						() -> this.cluster.nodes()
+							.subList(1, 3)
+							.forEach((node) -> node.hold("job", "other", Duration.ofMinutes(1)).refuse(false)));
+			});
+			instance.scheduler.runDueTasks();
+			assertThat(this.work.runs).isEmpty();
+			assertThat(now()).isBefore(START.plusSeconds(66));
+		}
+
+		@Test
+		void retrySkipsAlthoughReleaseOfAnotherResourceIsUnconfirmed() {
+			this.cluster.nodes().forEach(FakeLockNode::sharded);
+			Instance first = start(Job.class);
+			Instance waiting = start(Job.class);
+			at("01:00:00", first);
+			LockHandle unrelated = waiting.redlock.acquire("unrelated");
+			this.cluster.node(0).failShardOf("unrelated");
+			unrelated.release();
+			refuseFor(Duration.ofSeconds(1));
+			waiting.scheduler.runDueTasks();
+			assertThat(this.work.runs).hasSize(1);
+			assertThat(now()).isBefore(START.plusSeconds(66));
+		}
+
 		private void whenReserved(Runnable action) {
 			after(Duration.ofNanos(100_000), () -> {
 				if (reservations().isEmpty()) {
