@@ -41,7 +41,7 @@ final class UnreservedTasks {
 					&& lock.effectiveOptions().holdAtLeast().isEmpty() && this.reported.add(lock.description())) {
 				logger.warn("{} has no scheduled time to reserve, so each instance can run it in turn. The application"
 						+ " has probably rescheduled the task or replaced its trigger. Set 'holdAtLeast', unless this run"
-						+ " was started manually", lock.description());
+						+ " was started manually or by another kind of task", lock.description());
 			}
 		}
 	}
