@@ -60,7 +60,7 @@ public final class LazyRouting {
 		return dataSource instanceof EmbeddedDatabase || FIXED.contains(ClassUtils.getUserClass(dataSource).getName());
 	}
 
-	/** With this setting, Hibernate begins a transaction without a connection. */
+	/** Return whether Hibernate is set to get its connection only at the first query. */
 	private static boolean connectsLazily(PlatformTransactionManager manager) {
 		return ManagedDatabase.JPA && manager instanceof JpaTransactionManager jpa
 				&& jpa.getResourceFactory() instanceof EntityManagerFactory factory && Boolean.parseBoolean(String

@@ -22,9 +22,9 @@ import org.springframework.jdbc.core.PreparedStatementCallback;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 
 /**
- * Runs statements with a query timeout, and then restores their former timeout. A
- * {@link JdbcTemplate} leaves its own timeout or that of the transaction on a statement,
- * which a driver or pool can cache for later transactions. This class is thread-safe.
+ * Runs statements with a query timeout, and then restores their former timeout. A plain
+ * {@link JdbcTemplate} leaves the timeout on the statement. If a driver or pool caches
+ * that statement, the timeout would also apply to later transactions. Thread-safe.
  */
 final class TimedStatements {
 

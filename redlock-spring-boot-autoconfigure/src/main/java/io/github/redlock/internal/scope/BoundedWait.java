@@ -13,10 +13,10 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.internal.concurrent.Nanos;
 
 /**
- * Limits an otherwise endless wait inside a transaction to one TTL. A transaction keeps
- * its locks until it completes, so it can deadlock with another transaction. The cycle
- * can consist of two locks, or of a lock and a database row, and neither Redis nor the
- * database can detect it.
+ * Limits a wait inside a transaction to one TTL if the options set no limit. A
+ * transaction keeps its locks until it completes, so two transactions can deadlock: A
+ * keeps lock 1 and waits for lock 2, while B keeps lock 2 and waits for lock 1, or for a
+ * database row that A has updated. Neither Redis nor the database can detect that cycle.
  */
 public final class BoundedWait {
 
@@ -37,8 +37,9 @@ public final class BoundedWait {
 	}
 
 	/**
-	 * Acquire the lock of a reactive call inside a transaction.
-	 * @param keepsLock whether that transaction already keeps a lock
+	 * Acquire the lock of a reactive call inside a transaction. An endless wait is
+	 * limited if the transaction already keeps a lock, or will keep this one.
+	 * @param keepsLock whether the transaction already keeps a lock
 	 */
 	public static CompletableFuture<LockScope> acquireAsync(LockClaim claim, boolean keepsLock) {
 		LockOptions defaults = claim.defaults();

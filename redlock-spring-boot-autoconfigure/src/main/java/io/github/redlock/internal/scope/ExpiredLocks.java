@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import io.github.redlock.LockLostException;
 
 /**
- * The losses that one thread has not yet been told about.
+ * The lost {@code Lock}s of one thread whose {@code unlock()} has yet to report the loss.
  * <p>
  * Suppose that a thread calls {@code lock(5, SECONDS)} and works for six seconds. After
  * five, {@link ThreadScopes} ends the scope, because the application might never unlock
@@ -23,10 +23,10 @@ import io.github.redlock.LockLostException;
  * follow, it finds no scope. It should still throw a {@link LockLostException} instead of
  * claiming that the thread never held the lock, so this class remembers the loss.
  * <p>
- * A loss is also remembered when {@code isHeldByCurrentThread()} finds the lock lost and
- * ends its scope. That is the only way in which an expired {@code Lock} that uses the
- * fencing table gets here. Such a lock otherwise stays on its thread until
- * {@code unlock()}, so that a late holder cannot commit.
+ * A {@code Lock} that uses the fencing table is not ended by its expiry. It stays on its
+ * thread, so that a holder that is still working cannot commit. Its loss is remembered
+ * here only if {@code isHeldByCurrentThread()} finds it lost, because that call ends the
+ * scope of any lost {@code Lock}.
  * <p>
  * Only the latest {@value #MAX_LOSSES} losses are remembered, because leases that are
  * never unlocked would otherwise accumulate. This class is thread-safe.
@@ -91,8 +91,8 @@ final class ExpiredLocks {
 	}
 
 	/**
-	 * Clear the rolled-back flag of each remembered loss. The thread has since committed
-	 * a transaction, so a retry could repeat work.
+	 * Record that the thread has committed a transaction since the remembered losses. A
+	 * retry could repeat that work, so their exceptions must not report a retry as safe.
 	 */
 	void markCommitted() {
 		synchronized (this.losses) {
@@ -103,8 +103,9 @@ final class ExpiredLocks {
 	/**
 	 * The loss of one {@code Lock}.
 	 *
-	 * @param tag the text of the scope's tag
-	 * @param rolledBack the {@link DefaultLockHandle#rolledBack} flag of the lock
+	 * @param tag the string form of the object that identifies the {@code Lock}
+	 * @param rolledBack the lock's {@link DefaultLockHandle#rolledBack flag} for a safe
+	 * retry
 	 */
 	private record Loss(String resource, String tag, String message, AtomicBoolean rolledBack) {
 

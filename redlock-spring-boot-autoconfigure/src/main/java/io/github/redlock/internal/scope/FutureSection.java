@@ -48,13 +48,13 @@ public final class FutureSection<T extends @Nullable Object> {
 	 * completes the returned future before the work starts, the work does not run. See
 	 * {@link CriticalSection#cancel} for a later cancellation.
 	 * @param fallback provides the result if a lock is not acquired
-	 * @param starter surrounds the start of the work or the fallback
+	 * @param starter wraps the call that starts the work or the fallback
 	 */
 	public CompletableFuture<T> run(Work<CompletionStage<T>, Throwable> work, Fallback<CompletionStage<T>> fallback,
 			Starter<T> starter) {
 		// Never run the work on the caller's thread, even if the lock is granted
-		// immediately. The work could deadlock there by waiting for something that the
-		// caller only does after the call returns.
+		// immediately. If the work waits for something that the caller does only after
+		// this method returns, the thread would wait for itself.
 		CompletionStage<T> unused = this.section.enterAsync(LockScope::acquireAsync)
 			.<CompletionStage<T>>handleAsync((entered, error) -> starter.start(() -> begin(error, work, fallback)))
 			.<T>thenCompose((stage) -> stage)

@@ -79,10 +79,10 @@ final class LossInterrupt {
 	}
 
 	/**
-	 * Stop tracking the given work. If the thread was interrupted because the lock of
-	 * that work was lost, clear the interrupt flag. The flag stays set if an enclosing
-	 * method has also lost its lock, or if the thread was already interrupted before the
-	 * loss.
+	 * Stop tracking the given work. If its lock was lost, clear the interrupt that this
+	 * loss has caused, unless the thread was already interrupted before. If an enclosing
+	 * method has also lost its lock, set the flag again instead, because the given work
+	 * may have consumed the interrupt.
 	 */
 	private synchronized void end(Work<?, ?> work) {
 		boolean lost = Boolean.TRUE.equals(this.running.remove(work));

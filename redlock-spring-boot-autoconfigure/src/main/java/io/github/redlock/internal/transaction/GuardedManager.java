@@ -9,7 +9,7 @@ import io.github.redlock.internal.fencing.ManagedDatabase;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the guard knows about the manager of a transaction.
+ * What a {@link GuardedTransaction} knows about its transaction manager.
  *
  * @param description the manager, as messages refer to it
  * @param database the database of the manager, if it has one

@@ -139,8 +139,10 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	/**
 	 * Check every second whether the transaction has ended, and release its locks if so.
 	 * Spring skips {@link #afterCompletion} after some failures of a commit, and if an
-	 * inner transaction is canceled. The locks would then be renewed forever.
-	 * @param remaining how long the transaction may outlast its subscription
+	 * inner transaction is canceled. Without this check, the locks would then be renewed
+	 * forever.
+	 * @param remaining how long the transaction may stay open after its subscription has
+	 * ended, before its locks are released anyway
 	 */
 	private synchronized void scheduleCheck(DefaultLockHandle lock, Duration remaining) {
 		if (!this.ended) {
@@ -223,10 +225,10 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	}
 
 	/**
-	 * Decorate a transactional publisher for two purposes. The guard learns when the
-	 * subscription ends, in case Spring skips its callbacks. And if the release after the
-	 * commit reveals a lost lock, the publisher fails, which a synchronization could not
-	 * achieve.
+	 * Decorate a transactional publisher with an {@link Owner}, for two purposes. First,
+	 * the guard learns when the subscription ends, in case Spring skips its callbacks.
+	 * Second, the publisher fails if the release after the commit reveals a lost lock. An
+	 * error from {@link #afterCompletion} would not reach the subscriber.
 	 */
 	static <T> Flux<T> owning(Publisher<T> transaction, Warnings warnings) {
 		return Flux.deferContextual((view) -> {
@@ -263,7 +265,8 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 
 	/**
 	 * The state of the subscription that began a transaction. It tells the guard when the
-	 * transaction should have ended, and carries a late loss back to the subscriber.
+	 * transaction should have ended. It also passes a loss to the subscriber if only the
+	 * release after the commit has revealed it.
 	 */
 	private static final class Owner {
 

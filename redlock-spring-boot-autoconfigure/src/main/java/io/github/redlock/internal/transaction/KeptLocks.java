@@ -23,12 +23,12 @@ import reactor.util.context.ContextView;
 import org.springframework.transaction.reactive.TransactionContext;
 
 /**
- * The locks that a reactive transaction and its suspended transactions keep. A later call
- * in the transaction must reenter such a lock, because it would otherwise wait for its
- * own transaction. However, calls in one transaction can run concurrently and must still
- * exclude each other. A call therefore reenters a lock only while no other call uses it.
- * Until then, the call waits on the nodes as usual, so that its wait time applies. This
- * class is thread-safe.
+ * The locks that a reactive transaction, and any outer transactions that it has
+ * suspended, keep until they complete. A later call in the transaction must reenter such
+ * a lock, because it would otherwise wait for its own transaction. However, calls in one
+ * transaction can run concurrently and must still exclude each other. A call therefore
+ * reenters a lock only while no other call uses it. While the lock is in use, the call
+ * waits on the nodes as usual, so that its wait time applies. This class is thread-safe.
  */
 public final class KeptLocks {
 

@@ -39,9 +39,10 @@ import org.springframework.transaction.reactive.TransactionalOperator;
 final class ReactiveTransactionGuard {
 
 	/**
-	 * The invocation attribute that shows that the method has been called. A blocking
-	 * transaction manager calls it immediately, and a reactive one only on subscription,
-	 * so the attribute tells the two apart.
+	 * The invocation attribute that {@link InnerAdvice} sets when the transactional
+	 * method is called. With a blocking transaction manager, that happens before Spring's
+	 * advice returns. With a reactive one, it happens only on subscription, so
+	 * {@link OuterAdvice} can tell the two apart.
 	 */
 	private static final String INVOKED = ReactiveTransactionGuard.class.getName() + ".invoked";
 
@@ -99,11 +100,11 @@ final class ReactiveTransactionGuard {
 	}
 
 	/**
-	 * Runs outside Spring's transaction advice. A retry subscribes to the same publisher
-	 * again. Spring then proceeds with the same invocation, whose interceptor chain is
-	 * used up, so it would skip the {@link InnerAdvice} and leave the second transaction
-	 * unguarded. Under a lock, each subscription therefore proceeds with a fresh clone of
-	 * the invocation.
+	 * Runs outside Spring's transaction advice. If the application uses {@code retry()},
+	 * it subscribes to the same publisher again. Spring then proceeds with the same
+	 * invocation, which has already passed all its interceptors. It would skip the
+	 * {@link InnerAdvice} and leave the second transaction unguarded. Under a lock, each
+	 * subscription therefore proceeds with a fresh clone of the invocation.
 	 */
 	private record OuterAdvice(Warnings warnings) implements MethodInterceptor, Serializable {
 

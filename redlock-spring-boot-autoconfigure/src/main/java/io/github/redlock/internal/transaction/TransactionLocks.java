@@ -27,8 +27,9 @@ final class TransactionLocks {
 	private boolean drained;
 
 	/**
-	 * Keep a scope. A loop in one transaction can reenter a lock a million times, so a
-	 * scope is skipped if an equivalent one is already kept.
+	 * Keep a scope, unless a scope with the same locks, the same mode and the same effect
+	 * on the commit is already kept. A loop in one transaction can reenter a lock a
+	 * million times, and keeping all those scopes would fill the memory.
 	 */
 	synchronized void keep(LockScope scope) {
 		Use use = new Use(scope.locks(), scope.claim().isRead(), scope.claim().guardsCommit());
@@ -87,10 +88,10 @@ final class TransactionLocks {
 	}
 
 	/**
-	 * Mark the locks that are only kept as committed, because a {@code REQUIRES_NEW}
+	 * Mark the locks whose work has ended as committed, because a {@code REQUIRES_NEW}
 	 * transaction is committing inside this one. If one of them is lost later, its
-	 * exception then warns that a retry could repeat work. The inner transaction marks
-	 * the running scopes itself.
+	 * exception then warns that a retry could repeat work. The inner transaction itself
+	 * marks the locks whose work is still running.
 	 */
 	void markKeptCommitted() {
 		markCommitted(scopes().stream().filter((scope) -> !scope.isRunning()).toList());
