@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * permit. A permit is represented by a {@link LockHandle}, which any thread can release.
  * The permit is renewed until it is released, and it expires after its TTL if the process
  * dies. Permits are granted in the order in which they were requested. They have no
- * fencing token. Only the permit of a callback is visible through {@link CurrentLock} and
- * can be reentered.
+ * fencing token, unless the semaphore has only one permit. Only the permit of a callback
+ * is visible through {@link CurrentLock} and can be reentered.
  * <p>
  * Instances are immutable and thread-safe.
  * <p>

@@ -51,7 +51,11 @@ final class ExpiredLocks {
 		return new ExpiredLocks();
 	}
 
-	/** Unbind and end a running scope if its lock is lost, and remember the loss. */
+	/**
+	 * If a scope is still running and its lock is lost, end it and remember the loss, so
+	 * that a later {@code unlock()} can throw it.
+	 * @param unbind removes the scope from those that are running on its thread
+	 */
 	void endIfLost(LockScope scope, String resource, Consumer<LockScope> unbind) {
 		LockLostException error = scope.detectLoss();
 		synchronized (this.losses) {

@@ -27,8 +27,8 @@ final class LossInterrupt {
 	private final Thread holder = Thread.currentThread();
 
 	/**
-	 * Records, for each locked method that is running on the thread, whether its lock has
-	 * been lost.
+	 * Records, for each method with {@code onLost = INTERRUPT} that is running on the
+	 * thread, whether its lock has been lost.
 	 */
 	@GuardedBy("this")
 	private final Map<Work<?, ?>, Boolean> running = new HashMap<>();

@@ -245,7 +245,10 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 		});
 	}
 
-	/** Release all locks now, and return a {@code Mono} that fails if one was lost. */
+	/**
+	 * Stop keeping the scopes, which releases each lock that nothing else uses. The
+	 * result fails if that reveals a lost lock, unless its policy is {@code LOG}.
+	 */
 	private Mono<Void> release() {
 		synchronized (this) {
 			this.ended = true;

@@ -70,8 +70,9 @@ public final class KeptLocks {
 	}
 
 	/**
-	 * Mark the kept locks as committed, because a transaction is about to commit. If one
-	 * of them is lost later, its exception then warns that a retry could repeat work.
+	 * Mark the kept locks whose work has ended as committed, because a transaction is
+	 * about to commit. If one of them is lost later, its exception then warns that a
+	 * retry could repeat work.
 	 */
 	synchronized void markCommitted() {
 		this.transactions.forEach(TransactionLocks::markKeptCommitted);
