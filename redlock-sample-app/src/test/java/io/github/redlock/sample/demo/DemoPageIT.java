@@ -169,8 +169,9 @@ class DemoPageIT {
 	@Test
 	void saleWithoutLockOversells() {
 		this.page.click("#sale-unlocked");
-		waitFor(this.page, containsText("#result", "oversold"));
-		assertThat(this.page.text("#result")).startsWith("Without the lock: ");
+		// The result of the previous test can also contain the word "oversold".
+		waitFor(this.page, containsText("#result", "Without the lock: "));
+		assertThat(this.page.text("#result")).endsWith(" oversold.");
 		assertThat(Integer.parseInt(statistic("Oversold", 2))).isPositive();
 		assertThat(this.page.isTrue("document.querySelector('.line.unlocked')")).isTrue();
 	}
