@@ -16,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -449,6 +450,31 @@ class ScheduledTimeTests {
 			assertThat(this.work.runs).hasSize(1);
 		}
 
+		@ParameterizedTest
+		@ValueSource(strings = { "job", "scheduled-time:{job}:2026-01-01T01:00:00Z" })
+		void retryRecognizesOwnKeyIfOnlyItsShardHasFailed(String key) {
+			Instance instance = start(Job.class);
+			at("01:00:00");
+			List<FakeLockNode> nodes = this.cluster.nodes();
+			nodes.forEach((node) -> node.sharded().latency(Duration.ofMillis(1), Duration.ofMillis(1)));
+			Runnable loseNextReplies = () -> {
+				nodes.forEach((node) -> node.loseReplies(true));
+				when(() -> nodes.stream().allMatch((node) -> node.redis().keys().contains(key)), () -> {
+					nodes.forEach((node) -> node.loseReplies(false).failShardOf("[" + key + "]"));
+					after(Duration.ofSeconds(4), () -> nodes.forEach(FakeLockNode::recoverShards));
+				});
+			};
+			if (key.equals("job")) {
+				whenReserved(loseNextReplies);
+			}
+			else {
+				loseNextReplies.run();
+			}
+			instance.scheduler.runDueTasks();
+			assertThat(countFailures()).isPositive();
+			assertThat(this.work.runs).hasSize(1);
+		}
+
 		@Test
 		void retrySkipsAlthoughUnavailableNodeStillHasOwnKey() {
 			Instance instance = start(Job.class);
@@ -482,12 +508,16 @@ class ScheduledTimeTests {
 		}
 
 		private void whenReserved(Runnable action) {
+			when(() -> !reservations().isEmpty(), action);
+		}
+
+		private void when(BooleanSupplier condition, Runnable action) {
 			after(Duration.ofNanos(100_000), () -> {
-				if (reservations().isEmpty()) {
-					whenReserved(action);
+				if (condition.getAsBoolean()) {
+					action.run();
 				}
 				else {
-					action.run();
+					when(condition, action);
 				}
 			});
 		}
