@@ -23,6 +23,7 @@ import javax.sql.DataSource;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.scope.DefaultLockHandle;
+import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.BeforeEach;
@@ -157,6 +158,28 @@ class MySqlRepliesTests {
 		});
 		assertThat(timeouts).containsExactly((expected != null) ? expected : otherTimeout);
 		assertThat(this.queryTimeout).isEqualTo(otherTimeout);
+	}
+
+	@Test
+	void releasedLockOfHelperWaitsOnlyBrieflyForRow() throws SQLException {
+		DefaultLockHandle lock = (DefaultLockHandle) new FakeCluster(1).client()
+			.acquire("a", LockOptions.builder().autoExtend(true).build());
+		LockScope scope = mock(Answers.RETURNS_DEEP_STUBS);
+		given(scope.claim().isFenced()).willReturn(true);
+		given(scope.locks()).willReturn(List.of(lock));
+		FencingTable table = open();
+		given(this.statement.executeUpdate()).willThrow(new SQLTimeoutException());
+		TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(this.dataSource));
+		transaction.setIsolationLevel(Connection.TRANSACTION_REPEATABLE_READ);
+		transaction.executeWithoutResult((status) -> {
+			TransactionFence fence = new TransactionFence(new ManagedDatabase(this.dataSource, () -> table), null);
+			fence.postpone(List.of(scope));
+			lock.release();
+			LogCapture.during(fence::fenceAtCommit);
+			assertThat(fence.failure()).isInstanceOf(QueryTimeoutException.class);
+			fence.completed();
+		});
+		then(this.statement).should().setQueryTimeout(1);
 	}
 
 	@Test
