@@ -39,7 +39,7 @@ import static org.awaitility.Awaitility.await;
  */
 final class ChaosRun implements AutoCloseable {
 
-	private static final int REPLICATED_NODES = HistoryChecker.NODES / 2 + 1;
+	private static final int REPLICATED_NODES = HistoryChecker.REPLICATED_NODES.size();
 
 	private final Path directory;
 

@@ -26,6 +26,9 @@ final class HistoryChecker {
 
 	static final int NODES = 5;
 
+	/** The nodes that have a replica. They are the first nodes, and form a majority. */
+	static final Set<String> REPLICATED_NODES = Set.of("node0", "node1", "node2");
+
 	/**
 	 * The command timeout of the applications. The timeout is longer than the default
 	 * because all processes share the CPUs and disk of one host.
@@ -40,6 +43,15 @@ final class HistoryChecker {
 
 	/** The maximum duration of an attempt: connecting, the handshake and one command. */
 	private static final long ATTEMPT_NANOS = COMMAND_TIMEOUT.plusSeconds(2).toNanos();
+
+	/**
+	 * The time within which a call must end after a node with a replica has fallen
+	 * silent. A connection that waits for the replica is replaced after two command
+	 * timeouts and the replica timeout, and the handshake of the new connection fails
+	 * after the connect timeout. One more command timeout remains for a retry on the
+	 * other nodes, for example with another permit index.
+	 */
+	private static final long SILENCE_NANOS = COMMAND_TIMEOUT.multipliedBy(3).plusSeconds(2).toNanos();
 
 	/** The maximum time that the nodes need to add a new caller to their wait queues. */
 	private static final long ENQUEUE_NANOS = Duration.ofMillis(250).toNanos();
@@ -59,6 +71,9 @@ final class HistoryChecker {
 
 	/** Faults that must not make a node unavailable. */
 	private static final Set<String> HARMLESS = Set.of("DELAY", "FLUSH_SCRIPTS");
+
+	/** Faults during which a node neither responds nor closes its connections. */
+	private static final Set<String> SILENT = Set.of("BLACK_HOLE", "PAUSE");
 
 	private final Map<Type, List<Event>> byType;
 
@@ -135,14 +150,30 @@ final class HistoryChecker {
 	}
 
 	private void checkDuration(Call call) {
-		long overrun = runningTime(call.source(), call.time(Type.CALL), endOf(call, Type.GRANTED, Type.REJECTED))
-				- call.get(Type.CALL).number();
+		long end = endOf(call, Type.GRANTED, Type.REJECTED);
+		long overrun = runningTime(call.source(), call.time(Type.CALL), end) - call.get(Type.CALL).number();
 		this.longestOverrun = Math.max(this.longestOverrun, overrun);
-		require(overrun <= ATTEMPT_NANOS, "blocked call", call);
+		require(endedInTime(call.source(), overrun, end), "blocked call", call);
 		if (call.has(Type.VALID)) {
-			require(runningTime(call.source(), call.time(Type.VALID), endOf(call, Type.RELEASED)) <= ATTEMPT_NANOS,
-					"blocked release", call);
+			long released = endOf(call, Type.RELEASED);
+			long duration = runningTime(call.source(), call.time(Type.VALID), released);
+			require(endedInTime(call.source(), duration, released), "blocked release", call);
 		}
+	}
+
+	/**
+	 * Return whether a call or a release ended in time. If the other nodes disagree, it
+	 * needs the vote of a silent node. Only a node with a replica can withhold that vote
+	 * for longer than {@link #ATTEMPT_NANOS}, and only at the start of its silence. The
+	 * silence is no excuse if it was too short for a connection to be replaced, or if the
+	 * call was already more than one command timeout overdue when it began.
+	 */
+	private boolean endedInTime(String process, long overrun, long end) {
+		return overrun <= ATTEMPT_NANOS || all(Type.NODE_FAULT).stream()
+			.filter((fault) -> SILENT.contains(fault.text()) && REPLICATED_NODES.contains(fault.source()))
+			.filter((fault) -> fault.number() - fault.time() >= COMMAND_TIMEOUT.multipliedBy(2).toNanos())
+			.mapToLong((fault) -> runningTime(process, fault.time(), end))
+			.anyMatch((silence) -> silence <= SILENCE_NANOS && overrun - silence <= COMMAND_TIMEOUT.toNanos());
 	}
 
 	/**

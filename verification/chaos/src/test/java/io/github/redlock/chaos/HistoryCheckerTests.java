@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -65,6 +66,25 @@ class HistoryCheckerTests {
 			60s ENDED b 0 0 -
 			""";
 
+	/**
+	 * A call and a release that wait for a silent node with a replica. The times of the
+	 * call are those of a real run. Another permit is in use, so the semaphore is not
+	 * idle. Numbers with the suffix "ms" are milliseconds.
+	 */
+	private static final String SILENT_NODE = """
+			39s CALL a 7 0 order
+			39s GRANTED a 7 1 -
+			40000ms NODE_FAULT node2 0 45s BLACK_HOLE
+			40100ms VALID a 7 0 -
+			42650ms RELEASED a 7 0 true
+			40383ms CALL a 8 0 pool
+			42948ms GRANTED a 8 3 -
+			40s CALL b 2 0 pool
+			40s GRANTED b 2 3 -
+			44s VALID b 2 0 -
+			44s RELEASED b 2 0 true
+			""";
+
 	@Test
 	void acceptsValidHistory() {
 		assertThat(check(HISTORY)).isEmpty();
@@ -94,6 +114,35 @@ class HistoryCheckerTests {
 			.anyMatch((violation) -> violation.startsWith(kind + ":"));
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "BLACK_HOLE", "PAUSE" })
+	void acceptsWaitForSilentNodeWithReplica(String fault) {
+		assertThat(check(HISTORY + SILENT_NODE.replace("BLACK_HOLE", fault))).isEmpty();
+	}
+
+	@ParameterizedTest
+	@CsvSource(textBlock = """
+			# The node has no replica.
+			blocked call, node2, node4
+			blocked release, node2, node4
+			# The node is not silent.
+			blocked call, BLACK_HOLE, RESTART
+			blocked call, BLACK_HOLE, DELAY
+			# The silence is short.
+			blocked call, 0 45s, 0 40900ms
+			# The client has had the time to give up on the node.
+			blocked call, 42948ms, 43501ms
+			blocked release, 42650ms, 43501ms
+			blocked call, 40000ms, 39000ms
+			# The call was overdue before the node fell silent.
+			blocked call, 40000ms, 41000ms
+			blocked call, 40000ms, 44000ms
+			""")
+	void detectsDelayThatNoSilentNodeExplains(String kind, String original, String corrupted) {
+		assertThat(check(HISTORY + SILENT_NODE.replace(original, corrupted)))
+			.anyMatch((violation) -> violation.startsWith(kind + ":"));
+	}
+
 	@Test
 	void detectsOvertakenWaiter() {
 		String overtakers = IntStream.rangeClosed(0, HistoryChecker.MAX_OVERTAKES)
@@ -105,8 +154,8 @@ class HistoryCheckerTests {
 	}
 
 	private static List<String> check(String history) {
-		return new HistoryChecker(history.replaceAll("(?<=\\d)s", "000000000").lines().map(Event::parse).toList())
-			.check();
+		String nanos = history.replaceAll("(?<=\\d)s", "000000000").replaceAll("(?<=\\d)ms", "000000");
+		return new HistoryChecker(nanos.lines().map(Event::parse).toList()).check();
 	}
 
 }
