@@ -26,6 +26,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.internal.client.DefaultRedlock;
@@ -507,6 +508,21 @@ class ScheduledTimeTests {
 			assertThat(now()).isBefore(START.plusSeconds(66));
 		}
 
+		@Test
+		void ownKeyDoesNotExplainContentionForLockOfAnotherAnnotation() {
+			this.cluster.nodes().forEach(FakeLockNode::sharded);
+			Instance instance = start(JobWithBusyLock.class);
+			at("01:00:00");
+			this.cluster.nodes().forEach((node) -> node.hold("other", "rival", Duration.ofMinutes(1)));
+			LockHandle earlier = instance.redlock.acquire("job");
+			this.cluster.node(0).failShardOf("[job]");
+			earlier.release();
+			refuseFor(Duration.ofSeconds(1));
+			instance.scheduler.runDueTasks();
+			assertThat(this.work.runs).isEmpty();
+			assertThat(now()).isBefore(START.plusSeconds(66));
+		}
+
 		private void whenReserved(Runnable action) {
 			when(() -> !reservations().isEmpty(), action);
 		}
@@ -761,6 +777,17 @@ class ScheduledTimeTests {
 		@Scheduled(cron = HOURLY)
 		@ScheduledLock(name = "job")
 		@DistributedLock(name = "other", redlock = "unavailable", waitTime = 0)
+		public void run() {
+			this.work.run("job");
+		}
+
+	}
+
+	static class JobWithBusyLock extends Task {
+
+		@Scheduled(cron = HOURLY)
+		@ScheduledLock(name = "job")
+		@DistributedLock(name = "other", waitTime = 0, onContention = LockFailurePolicy.SKIP)
 		public void run() {
 			this.work.run("job");
 		}
