@@ -12,10 +12,12 @@ import java.sql.SQLException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -42,6 +44,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.ArgumentMatchers.endsWith;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
 import static org.mockito.BDDMockito.willAnswer;
@@ -162,24 +165,51 @@ class MySqlRepliesTests {
 
 	@Test
 	void releasedLockOfHelperWaitsOnlyBrieflyForRow() throws SQLException {
-		DefaultLockHandle lock = (DefaultLockHandle) new FakeCluster(1).client()
+		DefaultLockHandle lock = renewedLock();
+		FencingTable table = open();
+		given(this.statement.executeUpdate()).willThrow(new SQLTimeoutException());
+		afterSuspension(lock, table, (fence) -> {
+			lock.release();
+			LogCapture.during(fence::fenceAtCommit);
+			assertThat(fence.failure()).isInstanceOf(QueryTimeoutException.class).hasMessageContaining("next holder");
+		});
+		then(this.statement).should().setQueryTimeout(1);
+	}
+
+	@Test
+	void resumedTransactionUsesTableBeforeAnySavepoint() throws SQLException {
+		Statement plain = this.dataSource.getConnection().createStatement();
+		afterSuspension(renewedLock(), open(), (fence) -> assertThat(fence.failure()).isNull());
+		then(plain).should().execute(endsWith("IS NULL"));
+	}
+
+	@Test
+	void deadlockOnResumptionPreventsCommit() throws SQLException {
+		FencingTable table = open();
+		given(this.dataSource.getConnection().createStatement().execute(endsWith("IS NULL")))
+			.willThrow(new SQLException("Deadlock", "40001", 1213));
+		LogCapture.during(() -> afterSuspension(renewedLock(), table,
+				(fence) -> assertThat(fence.failure()).hasRootCauseMessage("Deadlock")));
+	}
+
+	private static DefaultLockHandle renewedLock() {
+		return (DefaultLockHandle) new FakeCluster(1).client()
 			.acquire("a", LockOptions.builder().autoExtend(true).build());
+	}
+
+	/** Run work in a transaction that has resumed under the given lock. */
+	private void afterSuspension(DefaultLockHandle lock, FencingTable table, Consumer<TransactionFence> work) {
 		LockScope scope = mock(Answers.RETURNS_DEEP_STUBS);
 		given(scope.claim().isFenced()).willReturn(true);
 		given(scope.locks()).willReturn(List.of(lock));
-		FencingTable table = open();
-		given(this.statement.executeUpdate()).willThrow(new SQLTimeoutException());
 		TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(this.dataSource));
 		transaction.setIsolationLevel(Connection.TRANSACTION_REPEATABLE_READ);
 		transaction.executeWithoutResult((status) -> {
 			TransactionFence fence = new TransactionFence(new ManagedDatabase(this.dataSource, () -> table), null);
 			fence.postpone(List.of(scope));
-			lock.release();
-			LogCapture.during(fence::fenceAtCommit);
-			assertThat(fence.failure()).isInstanceOf(QueryTimeoutException.class);
+			work.accept(fence);
 			fence.completed();
 		});
-		then(this.statement).should().setQueryTimeout(1);
 	}
 
 	@Test
