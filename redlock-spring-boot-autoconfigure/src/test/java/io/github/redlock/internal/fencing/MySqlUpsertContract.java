@@ -54,7 +54,7 @@ abstract class MySqlUpsertContract {
 
 		};
 		FencingTable.open(recorded, (embedded) -> true);
-		this.table = new FencingTable(recorded, FencingDialect.MYSQL, true, false);
+		this.table = new FencingTable(recorded, new FencingTableInitializer.Traits(FencingDialect.MYSQL, true, false));
 		this.transaction = new TransactionTemplate(new DataSourceTransactionManager(recorded));
 	}
 
