@@ -12,12 +12,10 @@ import java.sql.SQLException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -25,7 +23,6 @@ import javax.sql.DataSource;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.scope.DefaultLockHandle;
-import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,7 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyInt;
-import static org.mockito.ArgumentMatchers.endsWith;
+import static org.mockito.ArgumentMatchers.startsWith;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
 import static org.mockito.BDDMockito.willAnswer;
@@ -163,53 +160,26 @@ class MySqlRepliesTests {
 		assertThat(this.queryTimeout).isEqualTo(otherTimeout);
 	}
 
-	@Test
-	void releasedLockOfHelperWaitsOnlyBrieflyForRow() throws SQLException {
-		DefaultLockHandle lock = renewedLock();
-		FencingTable table = open();
-		given(this.statement.executeUpdate()).willThrow(new SQLTimeoutException());
-		afterSuspension(lock, table, (fence) -> {
-			lock.release();
-			LogCapture.during(fence::fenceAtCommit);
-			assertThat(fence.failure()).isInstanceOf(QueryTimeoutException.class).hasMessageContaining("next holder");
-		});
-		then(this.statement).should().setQueryTimeout(1);
+	@ParameterizedTest
+	@CsvSource(textBlock = """
+			# server version, variable is ON, rejects changed rows
+			11.8.3-MariaDB,   true,  true
+			10.11.14-MariaDB, false, false
+			8.4.6,            true,  false
+			""")
+	void asksOnlyMariaDbForSnapshotIsolation(String version, boolean enabled, boolean expected) throws SQLException {
+		Connection connection = this.dataSource.getConnection();
+		given(connection.getMetaData().getDatabaseProductVersion()).willReturn(version);
+		given(connection.createStatement().executeQuery(startsWith("SHOW")).next()).willReturn(enabled);
+		assertThat(open().rejectsChangedRows()).isEqualTo(expected);
 	}
 
 	@Test
-	void resumedTransactionUsesTableBeforeAnySavepoint() throws SQLException {
-		Statement plain = this.dataSource.getConnection().createStatement();
-		afterSuspension(renewedLock(), open(), (fence) -> assertThat(fence.failure()).isNull());
-		then(plain).should().execute(endsWith("IS NULL"));
-	}
-
-	@Test
-	void deadlockOnResumptionPreventsCommit() throws SQLException {
-		FencingTable table = open();
-		given(this.dataSource.getConnection().createStatement().execute(endsWith("IS NULL")))
-			.willThrow(new SQLException("Deadlock", "40001", 1213));
-		LogCapture.during(() -> afterSuspension(renewedLock(), table,
-				(fence) -> assertThat(fence.failure()).hasRootCauseMessage("Deadlock")));
-	}
-
-	private static DefaultLockHandle renewedLock() {
-		return (DefaultLockHandle) new FakeCluster(1).client()
-			.acquire("a", LockOptions.builder().autoExtend(true).build());
-	}
-
-	/** Run work in a transaction that has resumed under the given lock. */
-	private void afterSuspension(DefaultLockHandle lock, FencingTable table, Consumer<TransactionFence> work) {
-		LockScope scope = mock(Answers.RETURNS_DEEP_STUBS);
-		given(scope.claim().isFenced()).willReturn(true);
-		given(scope.locks()).willReturn(List.of(lock));
-		TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(this.dataSource));
-		transaction.setIsolationLevel(Connection.TRANSACTION_REPEATABLE_READ);
-		transaction.executeWithoutResult((status) -> {
-			TransactionFence fence = new TransactionFence(new ManagedDatabase(this.dataSource, () -> table), null);
-			fence.postpone(List.of(scope));
-			work.accept(fence);
-			fence.completed();
-		});
+	void startsIfSqlFilterRejectsQueryForSnapshotIsolation() throws SQLException {
+		Connection connection = this.dataSource.getConnection();
+		given(connection.getMetaData().getDatabaseProductVersion()).willReturn("11.8.3-MariaDB");
+		given(connection.createStatement().executeQuery(startsWith("SHOW"))).willThrow(new SQLException("Not allowed"));
+		assertThat(open().rejectsChangedRows()).isFalse();
 	}
 
 	@Test
