@@ -39,8 +39,6 @@ import static org.awaitility.Awaitility.await;
  */
 final class ChaosRun implements AutoCloseable {
 
-	private static final int REPLICATED_NODES = HistoryChecker.REPLICATED_NODES.size();
-
 	private final Path directory;
 
 	private final Random random;
@@ -124,10 +122,10 @@ final class ChaosRun implements AutoCloseable {
 
 	private void startAll() throws IOException {
 		for (int i = 0; i < HistoryChecker.NODES; i++) {
-			this.servers.add(startServer("node" + i));
+			this.servers.add(startServer(HistoryChecker.nodeName(i)));
 			this.proxies.add(new TcpProxy(this.servers.get(i).port()));
 		}
-		for (int i = 0; i < REPLICATED_NODES; i++) {
+		for (int i = 0; i < HistoryChecker.REPLICATED_NODES; i++) {
 			this.replicas.add(startServer("replica" + i));
 			this.replicationLinks.add(new TcpProxy(this.servers.get(i).port()));
 			attachReplica(i);
@@ -158,7 +156,7 @@ final class ChaosRun implements AutoCloseable {
 		long start = System.nanoTime();
 		this.replicationLinks.forEach((link) -> link.blackHole(true));
 		sleep(Duration.ofMillis(this.random.nextInt(100, 1000)));
-		for (int node = 0; node < REPLICATED_NODES; node++) {
+		for (int node = 0; node < HistoryChecker.REPLICATED_NODES; node++) {
 			RedisServer master = this.servers.get(node);
 			RedisServer replica = this.replicas.get(node);
 			if (!planned) {
@@ -174,12 +172,12 @@ final class ChaosRun implements AutoCloseable {
 			this.replicas.set(node, master);
 		}
 		sleep(Duration.ofSeconds(2));
-		for (int node = 0; node < REPLICATED_NODES; node++) {
+		for (int node = 0; node < HistoryChecker.REPLICATED_NODES; node++) {
 			if (!planned) {
 				this.replicas.get(node).start();
 			}
 			attachReplica(node);
-			record(start, Type.NODE_FAULT, "node" + node, planned ? "PLANNED_FAILOVER" : "FAILOVER");
+			record(start, Type.NODE_FAULT, HistoryChecker.nodeName(node), planned ? "PLANNED_FAILOVER" : "FAILOVER");
 		}
 	}
 
@@ -190,7 +188,7 @@ final class ChaosRun implements AutoCloseable {
 			this.servers.get(node).kill();
 			sleep(ChaosApplication.TTL.plusMillis(1200));
 			this.servers.get(node).start();
-			record(start, Type.NODE_FAULT, "node" + node, "ROLLING_RESTART");
+			record(start, Type.NODE_FAULT, HistoryChecker.nodeName(node), "ROLLING_RESTART");
 		}
 	}
 
@@ -228,7 +226,7 @@ final class ChaosRun implements AutoCloseable {
 		sleep(Duration.ofMillis(this.random.nextInt(2000)));
 		inject(concurrentFault);
 		repairs.forEach(Runnable::run);
-		targets.forEach((node) -> record(start, Type.NODE_FAULT, "node" + node, fault.name()));
+		targets.forEach((node) -> record(start, Type.NODE_FAULT, HistoryChecker.nodeName(node), fault.name()));
 	}
 
 	/** Start a fault and return the action that ends it. */
@@ -312,7 +310,7 @@ final class ChaosRun implements AutoCloseable {
 			application.process.getOutputStream().flush();
 		}
 		for (int i = 0; i < this.servers.size(); i++) {
-			String node = "node" + i;
+			String node = HistoryChecker.nodeName(i);
 			try (Jedis jedis = this.servers.get(i).connect()) {
 				remaining(() -> jedis.keys("redlock:*").stream().filter(this::isLeftover).toList())
 					.forEach((key) -> record(System.nanoTime(), Type.LEFTOVER, node, key));

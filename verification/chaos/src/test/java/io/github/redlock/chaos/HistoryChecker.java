@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -26,8 +27,10 @@ final class HistoryChecker {
 
 	static final int NODES = 5;
 
-	/** The nodes that have a replica. They are the first nodes, and form a majority. */
-	static final Set<String> REPLICATED_NODES = Set.of("node0", "node1", "node2");
+	/**
+	 * The number of nodes that have a replica. They are the first ones, and a majority.
+	 */
+	static final int REPLICATED_NODES = 3;
 
 	/**
 	 * The command timeout of the applications. The timeout is longer than the default
@@ -170,10 +173,19 @@ final class HistoryChecker {
 	 */
 	private boolean endedInTime(String process, long overrun, long end) {
 		return overrun <= ATTEMPT_NANOS || all(Type.NODE_FAULT).stream()
-			.filter((fault) -> SILENT.contains(fault.text()) && REPLICATED_NODES.contains(fault.source()))
+			.filter((fault) -> SILENT.contains(fault.text()) && hasReplica(fault.source()))
 			.filter((fault) -> fault.number() - fault.time() >= COMMAND_TIMEOUT.multipliedBy(2).toNanos())
 			.mapToLong((fault) -> runningTime(process, fault.time(), end))
 			.anyMatch((silence) -> silence <= SILENCE_NANOS && overrun - silence <= COMMAND_TIMEOUT.toNanos());
+	}
+
+	/** Return the name under which a history records the node with the given index. */
+	static String nodeName(int index) {
+		return "node" + index;
+	}
+
+	private static boolean hasReplica(String node) {
+		return IntStream.range(0, REPLICATED_NODES).mapToObj(HistoryChecker::nodeName).anyMatch(node::equals);
 	}
 
 	/**
