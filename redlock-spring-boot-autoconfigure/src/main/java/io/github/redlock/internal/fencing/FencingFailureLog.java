@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs why transactions could not be fenced. The caller may never see that cause, because
- * PostgreSQL rejects all further statements with a different error. Each kind of failure
- * is logged only once per minute, because most calls can fail in the same way.
- * Thread-safe.
+ * Logs the exception that prevented a transaction from storing its fencing token. The
+ * application may never see that exception: after an error, PostgreSQL fails all further
+ * statements with "current transaction is aborted". One problem can make every call fail,
+ * so each kind of failure is logged at most once per minute. This class is thread-safe.
  */
 final class FencingFailureLog {
 

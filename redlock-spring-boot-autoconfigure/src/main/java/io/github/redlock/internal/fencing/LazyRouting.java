@@ -39,7 +39,10 @@ public final class LazyRouting {
 	private LazyRouting() {
 	}
 
-	/** Return whether the database may be chosen only after a transaction has begun. */
+	/**
+	 * Return whether the data source might delay choosing its database until the
+	 * transaction's first statement.
+	 */
 	public static boolean isPossible(PlatformTransactionManager manager, DataSource dataSource) {
 		DataSource lazyTarget = lazyTarget(dataSource);
 		return (lazyTarget != null) ? !isFixed(lazyTarget) : !isFixed(dataSource) && connectsLazily(manager);

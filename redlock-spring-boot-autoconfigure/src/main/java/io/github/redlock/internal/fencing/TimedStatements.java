@@ -31,8 +31,8 @@ final class TimedStatements {
 	private static final Logger logger = LoggerFactory.getLogger(TimedStatements.class);
 
 	/**
-	 * Longer timeouts are omitted, because some drivers overflow when they convert them
-	 * to milliseconds.
+	 * The longest timeout that this class sets on a statement. A longer one is ignored,
+	 * because it would overflow an {@code int} when a driver converts it to milliseconds.
 	 */
 	private static final Duration MAX_QUERY_TIMEOUT = Duration.ofSeconds(Integer.MAX_VALUE / 1000);
 

@@ -48,7 +48,10 @@ public final class BoundedWait {
 				: LockScope.acquireAsync(claim);
 	}
 
-	/** Add the reason for the limit to the exception of a wait that has reached it. */
+	/**
+	 * If the wait has timed out because the lock was held, add an explanation of the
+	 * limit of one TTL to the exception.
+	 */
 	public static LockNotAcquiredException explain(LockNotAcquiredException error) {
 		if (error.getReason() != Reason.HELD) {
 			return error;

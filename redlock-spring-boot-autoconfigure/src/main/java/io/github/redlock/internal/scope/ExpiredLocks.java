@@ -108,8 +108,9 @@ final class ExpiredLocks {
 	 * The loss of one {@code Lock}.
 	 *
 	 * @param tag the string form of the object that identifies the {@code Lock}
-	 * @param rolledBack the lock's {@link DefaultLockHandle#rolledBack flag} for a safe
-	 * retry
+	 * @param rolledBack whether a retry is safe, because a transaction was rolled back
+	 * and none has committed. This is the same object as
+	 * {@link DefaultLockHandle#rolledBack}, so it reflects later changes
 	 */
 	private record Loss(String resource, String tag, String message, AtomicBoolean rolledBack) {
 

@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 record GuardedManager(String description, @Nullable ManagedDatabase database, Warnings warnings) {
 
 	/**
-	 * Stands for a manager that is not a bean, so that the {@link TransactionGuard}
-	 * cannot listen to it. It is also used in an after-commit callback, where Spring
-	 * still reports the completed transaction as active.
+	 * The placeholder for a transaction that the {@link TransactionGuard} has not seen
+	 * begin, usually because its manager is not a bean. It is also used for code that
+	 * runs in an after-commit callback, because Spring still reports an active
+	 * transaction there although that transaction has committed.
 	 */
 	static final GuardedManager UNKNOWN = new GuardedManager(
 			"an unknown transaction manager (one that is not a bean, or whose transaction has already completed;"

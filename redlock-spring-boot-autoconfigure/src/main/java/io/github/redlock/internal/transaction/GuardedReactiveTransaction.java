@@ -200,16 +200,18 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	}
 
 	/**
-	 * Delay the end of the transaction if its work was canceled. That work can still be
-	 * sending a statement on another thread. After the transaction, the statement would
-	 * be committed on its own, without the lock.
+	 * Delay the commit or rollback briefly if work under one of the locks was canceled.
+	 * That work may still be sending a statement on another thread. If the statement
+	 * arrived after the end of the transaction, it would be auto-committed without the
+	 * protection of the lock.
 	 */
 	private Mono<Void> awaitCanceledWork() {
 		DefaultLockHandle canceled = heldLocks().filter(DefaultLockHandle::isCanceled).findAny().orElse(null);
 		if (canceled == null) {
 			return Mono.empty();
 		}
-		// Without the timeout, this would hang during a shutdown, when our timer stops.
+		// The library's timer stops during a shutdown, so the scheduled task may never
+		// run. The timeout keeps the transaction from waiting forever in that case.
 		return Mono.<Void>create((sink) -> canceled.schedule(CANCELLATION_GRACE, sink::success))
 			.timeout(CHECK_INTERVAL, Mono.empty());
 	}
@@ -232,9 +234,11 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	 */
 	static <T> Flux<T> owning(Publisher<T> transaction, Warnings warnings) {
 		return Flux.deferContextual((view) -> {
-			// If an outer transaction exists, create its guard before we put our Owner
-			// into the context. Otherwise, that guard would take our Owner for its own,
-			// and release its locks when this inner publisher ends.
+			// A guard takes its Owner from the context in which it is created. If an
+			// outer transaction has no guard yet, create that guard now, before the new
+			// Owner is added to the context. It would otherwise get the Owner of this
+			// inner publisher, and release the outer transaction's locks when this
+			// publisher ends.
 			findOrBegin(view, warnings);
 			Owner owner = new Owner();
 			return Flux.from(transaction)
@@ -267,9 +271,11 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 	}
 
 	/**
-	 * The state of the subscription that began a transaction. It tells the guard when the
-	 * transaction should have ended. It also passes a loss to the subscriber if only the
-	 * release after the commit has revealed it.
+	 * The state of the subscription that began a transaction. The guard reads
+	 * {@code terminated} and {@code canceled} to detect a transaction that has ended
+	 * without a callback from Spring. If the release after the commit finds that a lock
+	 * was lost, the guard stores the exception in {@code lateLoss}, and the subscriber
+	 * receives it as an error.
 	 */
 	private static final class Owner {
 

@@ -43,7 +43,9 @@ public final class KeptLocks {
 	}
 
 	/**
-	 * Return the kept locks in a Reactor context, even if its transaction is suspended.
+	 * Return the instance that belongs to the transactions in the given Reactor context,
+	 * or {@code null} if there is none. It is also found while the transaction is
+	 * suspended, for example in a {@code NOT_SUPPORTED} method.
 	 */
 	public static @Nullable KeptLocks find(ContextView view) {
 		TransactionContext context = view.getOrDefault(TransactionContext.class, null);
@@ -70,9 +72,10 @@ public final class KeptLocks {
 	}
 
 	/**
-	 * Mark the kept locks whose work has ended as committed, because a transaction is
-	 * about to commit. If one of them is lost later, its exception then warns that a
-	 * retry could repeat work.
+	 * Set the committed flag of each lock that is still kept after its locked method has
+	 * ended, because one of the transactions is about to commit. If such a lock is lost
+	 * later, the {@code LockLostException} then warns that a retry could repeat committed
+	 * work.
 	 */
 	synchronized void markCommitted() {
 		this.transactions.forEach(TransactionLocks::markKeptCommitted);

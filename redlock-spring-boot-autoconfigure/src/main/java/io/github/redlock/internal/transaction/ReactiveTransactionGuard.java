@@ -100,11 +100,14 @@ final class ReactiveTransactionGuard {
 	}
 
 	/**
-	 * Runs outside Spring's transaction advice. If the application uses {@code retry()},
-	 * it subscribes to the same publisher again. Spring then proceeds with the same
-	 * invocation, which has already passed all its interceptors. It would skip the
-	 * {@link InnerAdvice} and leave the second transaction unguarded. Under a lock, each
-	 * subscription therefore proceeds with a fresh clone of the invocation.
+	 * Wraps Spring's transaction advice, to track each subscription to a transactional
+	 * publisher with {@link GuardedReactiveTransaction#owning}.
+	 * <p>
+	 * It also supports {@code retry()}, which subscribes to the same publisher again.
+	 * Spring would reuse the method invocation for the second transaction. That
+	 * invocation has already passed all its interceptors, so it would skip
+	 * {@link InnerAdvice} and leave the transaction unguarded. If the subscriber holds a
+	 * lock, each subscription therefore uses a fresh clone of the invocation.
 	 */
 	private record OuterAdvice(Warnings warnings) implements MethodInterceptor, Serializable {
 

@@ -88,10 +88,11 @@ final class TransactionLocks {
 	}
 
 	/**
-	 * Mark the locks whose work has ended as committed, because a {@code REQUIRES_NEW}
-	 * transaction is committing inside this one. If one of them is lost later, its
-	 * exception then warns that a retry could repeat work. The inner transaction itself
-	 * marks the locks whose work is still running.
+	 * Set the committed flag of each lock that is still kept after its locked method has
+	 * ended, because a transaction is about to commit. The committing transaction can be
+	 * an inner one, such as a {@code REQUIRES_NEW} transaction. If such a lock is lost
+	 * later, the {@link LockLostException} then warns that a retry could repeat committed
+	 * work. The committing transaction marks the locks of running methods separately.
 	 */
 	void markKeptCommitted() {
 		markCommitted(scopes().stream().filter((scope) -> !scope.isRunning()).toList());
