@@ -185,6 +185,7 @@ class PostponedTokenTests {
 			});
 			resume(fence);
 			assertThat(fence.hasLockedRows(this.lock)).isEqualTo(locked);
+			assertThat(fence.hasUnlockedRow(scopes(this.lock).get(0))).isEqualTo(!locked);
 		});
 	}
 
