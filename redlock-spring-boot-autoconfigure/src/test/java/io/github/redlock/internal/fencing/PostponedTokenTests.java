@@ -6,6 +6,7 @@
 package io.github.redlock.internal.fencing;
 
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -30,17 +31,21 @@ import org.mockito.Answers;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willAnswer;
 import static org.mockito.BDDMockito.willReturn;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.spy;
+import static org.mockito.Mockito.times;
 
 /**
  * Tests how a transaction on MySQL or MariaDB is fenced when it resumes under a helper's
@@ -156,11 +161,61 @@ class PostponedTokenTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "true, 0", "false, 1" })
-	void undoesCheckOfSnapshotOnRequest(boolean discard, int expectedRows) {
-		template().executeWithoutResult((status) -> this.table.versionInSnapshot("new", null, discard));
-		assertThat(this.jdbc.queryForList("SELECT * FROM redlock_fence WHERE resource_key = 'new'"))
-			.hasSize(expectedRows);
+	@CsvSource(textBlock = """
+			# discard, row is new, rollbacks to a savepoint
+			true,  false, 1
+			true,  true,  0
+			false, false, 0
+			""")
+	void discardsSnapshotOnRequestUnlessRowIsNew(boolean discard, boolean isNew, int rollbacks) throws SQLException {
+		try (Connection connection = mock(Connection.class, delegatesTo(this.dataSource.getConnection()))) {
+			this.dataSource = new SingleConnectionDataSource(connection, true);
+			useSnapshotIsolation(false);
+			Long version = template()
+				.execute((status) -> this.table.versionInSnapshot(isNew ? "new" : this.key, null, discard));
+			assertThat(version).isEqualTo(isNew ? 0 : 1);
+			then(connection).should(times(rollbacks)).rollback(any());
+		}
+	}
+
+	@Test
+	void queriesVersionAgainIfRollbackHasLetAnotherTransactionCommit() {
+		this.table = spy(this.table);
+		willAnswer((call) -> {
+			this.jdbc.update("UPDATE redlock_fence SET version = 2");
+			return call.callRealMethod();
+		}).given(this.table).lockWithoutChange(any(), any());
+		template().executeWithoutResult(
+				(status) -> assertThat(this.table.versionInSnapshot(this.key, null, true)).isEqualTo(2));
+	}
+
+	@Test
+	void trustsSnapshotAndNotLockedRowIfTheirVersionsDiffer() {
+		this.table = spy(this.table);
+		willReturn(new FencingTable.Row(FORMER_TOKEN, 2)).given(this.table).lockWithoutChange(any(), any());
+		template()
+			.executeWithoutResult((status) -> assertThat(this.table.versionInSnapshot(this.key, null, true)).isOne());
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false, 2", "true, 1" })
+	void writesNoMarkerRowAfterSavepoint(boolean savepoint, int rows) {
+		transaction(null, (fence) -> {
+			if (savepoint) {
+				fence.savepoint(new Object());
+			}
+			resumeAfterInnerCommit(fence, FORMER_TOKEN);
+		});
+		assertThat(this.jdbc.queryForList("SELECT * FROM redlock_fence")).hasSize(rows);
+	}
+
+	@Test
+	void storesTokenInLockedRowEvenIfLockIsLost() {
+		transaction(null, (fence) -> {
+			resumeAfterInnerCommit(fence, FORMER_TOKEN);
+			this.lock.lose("the test has ended it", null);
+		});
+		assertThat(storedToken()).isEqualTo(this.lock.token());
 	}
 
 	@ParameterizedTest
