@@ -22,16 +22,12 @@ import org.springframework.core.type.AnnotationMetadata;
 /**
  * Registers a {@link Redlock} bean for each entry of {@code redlock.sets}. The bean is
  * qualified with the name of the set and is not a default candidate for injection.
+ *
+ * @param environment the source of the properties
  */
-final class NodeSetRegistrar implements ImportBeanDefinitionRegistrar {
+record NodeSetRegistrar(Environment environment) implements ImportBeanDefinitionRegistrar {
 
 	private static final String BEAN_NAME_SUFFIX = "Redlock";
-
-	private final Environment environment;
-
-	NodeSetRegistrar(Environment environment) {
-		this.environment = environment;
-	}
 
 	@Override
 	public void registerBeanDefinitions(AnnotationMetadata importingClassMetadata, BeanDefinitionRegistry registry) {

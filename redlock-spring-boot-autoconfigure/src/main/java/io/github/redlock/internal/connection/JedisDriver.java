@@ -14,18 +14,10 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 
 /**
  * Creates the sources of Jedis connections. This class is loaded only if Jedis is in use.
+ *
+ * @param customizer receives the name of a node and the builder of its client
  */
-public final class JedisDriver implements NodeDriver {
-
-	private final BiConsumer<String, DefaultJedisClientConfig.Builder> customizer;
-
-	/**
-	 * Create a driver.
-	 * @param customizer receives the name of a node and the builder of its client
-	 */
-	public JedisDriver(BiConsumer<String, DefaultJedisClientConfig.Builder> customizer) {
-		this.customizer = customizer;
-	}
+public record JedisDriver(BiConsumer<String, DefaultJedisClientConfig.Builder> customizer) implements NodeDriver {
 
 	@Override
 	public ConnectionSource create(NodeConnection node, Duration connectTimeout) {
