@@ -69,12 +69,11 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		List<RedlockProperties.Node> configured = this.configured.apply(binder);
 		Map<String, Credentials> credentials = RedlockProperties.currentCredentials(binder);
 		return IntStream.range(0, configured.size())
-			.mapToObj((i) -> node(this.property + "[" + i + "]", configured.get(i), credentials, this.sslBundles))
+			.mapToObj((i) -> node(this.property + "[" + i + "]", configured.get(i), credentials))
 			.toList();
 	}
 
-	private static Node node(String property, RedlockProperties.Node node, Map<String, Credentials> credentials,
-			SslBundles bundles) {
+	private Node node(String property, RedlockProperties.Node node, Map<String, Credentials> credentials) {
 		Topology topology = topology(property, node);
 		RedisUrl address;
 		String kind = "";
@@ -103,8 +102,7 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		return new Node(name, address.host(), address.port(),
 				merge("redlock.credentials." + name + ".username", separate.username(), username),
 				merge("redlock.credentials." + name + ".password", separate.password(), password),
-				(database != null) ? database : 0, sslBundle(property, node.ssl(), address.tls(), bundles), topology,
-				replicas);
+				(database != null) ? database : 0, sslBundle(property, node.ssl(), address.tls()), topology, replicas);
 	}
 
 	private static Topology topology(String property, RedlockProperties.Node node) {
@@ -182,8 +180,7 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		return (explicit != null) ? explicit : other;
 	}
 
-	private static @Nullable SslBundle sslBundle(String property, RedlockProperties.Ssl ssl, boolean tlsUrl,
-			SslBundles bundles) {
+	private @Nullable SslBundle sslBundle(String property, RedlockProperties.Ssl ssl, boolean tlsUrl) {
 		String name = StringUtils.hasText(ssl.bundle()) ? ssl.bundle() : null;
 		if (Boolean.FALSE.equals(ssl.enabled())) {
 			rejectIf(tlsUrl || name != null,
@@ -196,7 +193,7 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 			return (tlsUrl || ssl.enabled() != null) ? SslBundle.systemDefault() : null;
 		}
 		try {
-			return bundles.getBundle(name);
+			return this.sslBundles.getBundle(name);
 		}
 		catch (NoSuchSslBundleException ex) {
 			throw new RedlockConfigurationException(property + ".ssl.bundle = \"" + name + "\" is not defined.",

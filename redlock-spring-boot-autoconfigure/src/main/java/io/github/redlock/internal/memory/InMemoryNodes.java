@@ -58,26 +58,26 @@ public final class InMemoryNodes {
 
 	/** Simulate another client that holds a resource. */
 	public void hold(String resource, Duration ttl) {
-		forEachNode((node) -> node.hold(resource, OTHER_CLIENT, ttl));
+		this.nodes.forEach((node) -> node.hold(resource, OTHER_CLIENT, ttl));
 	}
 
 	/** Delete the lock of a resource. */
 	public void free(String resource) {
-		forEachNode((node) -> node.delete(resource));
+		this.nodes.forEach((node) -> node.delete(resource));
 	}
 
 	/**
 	 * Make all requests fail until {@link #recover()} is called.
 	 */
 	public void fail() {
-		forEachNode((node) -> node.setDown(true));
+		this.nodes.forEach((node) -> node.setDown(true));
 	}
 
 	/**
 	 * End a simulated outage.
 	 */
 	public void recover() {
-		forEachNode((node) -> node.setDown(false));
+		this.nodes.forEach((node) -> node.setDown(false));
 	}
 
 	/** Simulate the loss of every lock that this application holds on a resource. */
@@ -125,7 +125,7 @@ public final class InMemoryNodes {
 		return (threads) -> {
 			recover();
 			this.redlocks.forEach((redlock) -> endLeftovers(redlock.active(), before, threads));
-			forEachNode(this::deleteOrphans);
+			this.nodes.forEach(this::deleteOrphans);
 		};
 	}
 
@@ -164,10 +164,6 @@ public final class InMemoryNodes {
 		keys.forEach((resource, values) -> values.stream()
 			.filter((value) -> value.equals(OTHER_CLIENT) || !(held.contains(value) || requested.contains(resource)))
 			.forEach((value) -> node.delete(resource, value)));
-	}
-
-	private void forEachNode(Consumer<InMemoryLockNode> action) {
-		this.nodes.forEach(action);
 	}
 
 }
