@@ -85,10 +85,7 @@ public final class LettuceDriver implements NodeDriver {
 			// Disable Lettuce's command timeout, because Lettuce would mistake a pause of
 			// this process for an unresponsive server.
 			.timeoutOptions(TimeoutOptions.create());
-		SslBundle bundle = node.sslBundle();
-		if (bundle != null) {
-			options.sslOptions(ssl(bundle));
-		}
+		Optional.ofNullable(node.sslBundle()).map(LettuceDriver::ssl).ifPresent(options::sslOptions);
 		return options.build();
 	}
 

@@ -176,14 +176,7 @@ public final class LockRules {
 	 * Return whether the string can be encoded in UTF-8.
 	 */
 	private static boolean isText(String resource) {
-		int point;
-		for (int i = 0; i < resource.length(); i += Character.charCount(point)) {
-			point = resource.codePointAt(i);
-			if (Character.getType(point) == Character.SURROGATE) {
-				return false;
-			}
-		}
-		return true;
+		return resource.codePoints().noneMatch((point) -> Character.getType(point) == Character.SURROGATE);
 	}
 
 	/**
