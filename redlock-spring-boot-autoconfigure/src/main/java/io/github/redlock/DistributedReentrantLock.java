@@ -16,6 +16,11 @@ import java.util.concurrent.locks.Lock;
  * then, read-write transactions and reentry on its thread throw a
  * {@link LockLostException}.
  * <p>
+ * With the fencing table, do not leave a fenced lock locked when a {@code REQUIRES_NEW}
+ * or {@code NOT_SUPPORTED} method returns to a read-write transaction that does not hold
+ * it. That transaction cannot be fenced, so its commit throws an
+ * {@link IllegalStateException}. The lock must still be unlocked.
+ * <p>
  * Applications do not implement this interface, and a minor release can add methods to
  * it.
  *

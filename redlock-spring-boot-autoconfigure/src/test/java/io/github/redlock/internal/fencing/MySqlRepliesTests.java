@@ -41,7 +41,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyInt;
-import static org.mockito.ArgumentMatchers.startsWith;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
 import static org.mockito.BDDMockito.willAnswer;
@@ -158,28 +157,6 @@ class MySqlRepliesTests {
 		});
 		assertThat(timeouts).containsExactly((expected != null) ? expected : otherTimeout);
 		assertThat(this.queryTimeout).isEqualTo(otherTimeout);
-	}
-
-	@ParameterizedTest
-	@CsvSource(textBlock = """
-			# server version, variable is ON, rejects changed rows
-			11.8.3-MariaDB,   true,  true
-			10.11.14-MariaDB, false, false
-			8.4.6,            true,  false
-			""")
-	void asksOnlyMariaDbForSnapshotIsolation(String version, boolean enabled, boolean expected) throws SQLException {
-		Connection connection = this.dataSource.getConnection();
-		given(connection.getMetaData().getDatabaseProductVersion()).willReturn(version);
-		given(connection.createStatement().executeQuery(startsWith("SHOW")).next()).willReturn(enabled);
-		assertThat(open().rejectsChangedRows()).isEqualTo(expected);
-	}
-
-	@Test
-	void startsIfSqlFilterRejectsQueryForSnapshotIsolation() throws SQLException {
-		Connection connection = this.dataSource.getConnection();
-		given(connection.getMetaData().getDatabaseProductVersion()).willReturn("11.8.3-MariaDB");
-		given(connection.createStatement().executeQuery(startsWith("SHOW"))).willThrow(new SQLException("Not allowed"));
-		assertThat(open().rejectsChangedRows()).isFalse();
 	}
 
 	@Test

@@ -54,8 +54,7 @@ abstract class MySqlUpsertContract {
 
 		};
 		FencingTable.open(recorded, (embedded) -> true);
-		this.table = new FencingTable(recorded,
-				new FencingTableInitializer.Traits(FencingDialect.MYSQL, true, false, false));
+		this.table = new FencingTable(recorded, new FencingTableInitializer.Traits(FencingDialect.MYSQL, true, false));
 		this.transaction = new TransactionTemplate(new DataSourceTransactionManager(recorded));
 	}
 
@@ -86,7 +85,7 @@ abstract class MySqlUpsertContract {
 	void incrementsVersionThatClientHasChosen() {
 		long version = store(5).version();
 		this.transaction.executeWithoutResult((status) -> {
-			assertThat(this.table.versionInSnapshot(this.key, null, false)).isEqualTo(version);
+			assertThat(this.table.versionInSnapshot(this.key, null)).isEqualTo(version);
 			assertThat(this.table.storeAndIncrement(this.key, 6, null)).isEqualTo(new Row(6, version + 1));
 		});
 	}

@@ -116,6 +116,18 @@ class JdbcIT {
 		}
 
 		@Test
+		void resumedTransactionKeepsLockThatWasAcquiredDuringItsSuspension() {
+			Lock lock = this.redlock.getLock("item");
+			LogCapture.during(() -> stock().transaction(() -> {
+				stock().newTransaction(lock::lock);
+				stock().sell();
+				lock.unlock();
+				assertThat(this.redlock.status().held()).hasSize(1);
+			}));
+			assertThat(sold()).isOne();
+		}
+
+		@Test
 		void lockIsKeptByOpenTransactionOfEachManager() {
 			TransactionTemplate other = new TransactionTemplate(
 					new DataSourceTransactionManager(this.admin.getDataSource()));

@@ -8,7 +8,6 @@ package io.github.redlock.internal.fencing;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
@@ -113,20 +112,6 @@ class PostgreSqlRepliesTests {
 		fenced(TransactionFence::verifyRows);
 		willThrow(new SQLException()).given(this.connection).unwrap(PGConnection.class);
 		fenced(TransactionFence::verifyRows);
-	}
-
-	@Test
-	void deferredFailureLeavesTransactionUsable() throws SQLException {
-		Savepoint savepoint = mock();
-		given(this.connection.setSavepoint()).willReturn(savepoint);
-		fenced((fence) -> this.table.withoutAborting(() -> {
-		}));
-		then(this.connection).should(never()).rollback(savepoint);
-		fenced((fence) -> assertThatExceptionOfType(OptimisticLockingFailureException.class)
-			.isThrownBy(() -> this.table.withoutAborting(() -> {
-				throw new OptimisticLockingFailureException("Stale snapshot");
-			})));
-		then(this.connection).should().rollback(savepoint);
 	}
 
 	private void fenced(Consumer<TransactionFence> work) {
