@@ -202,7 +202,7 @@ final class TransactionConfiguration {
 		private static void rejectLazyRouting(ObjectProvider<PlatformTransactionManager> managers,
 				DataSource dataSource) {
 			if (managers.stream()
-				.anyMatch((manager) -> dataSource.equals(ManagedDatabase.dataSourceOf(manager))
+				.anyMatch((manager) -> ManagedDatabase.isSame(dataSource, ManagedDatabase.dataSourceOf(manager))
 						&& LazyRouting.isPossible(manager, dataSource))) {
 				throw new RedlockConfigurationException(
 						"The data source of the fencing table connects lazily and may route its connections. A fenced"

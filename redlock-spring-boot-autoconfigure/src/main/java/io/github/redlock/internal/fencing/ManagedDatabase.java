@@ -6,6 +6,7 @@
 package io.github.redlock.internal.fencing;
 
 import java.sql.Connection;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 import javax.sql.DataSource;
@@ -70,6 +71,15 @@ public final class ManagedDatabase {
 				&& owner.getResourceFactory() instanceof DataSource dataSource) ? dataSource : null;
 	}
 
+	/**
+	 * Return whether two data sources are identical or equal. {@code equals} alone is not
+	 * enough, because a proxy that forwards that method to its target, as JavaMelody's
+	 * does, is not equal to itself.
+	 */
+	public static boolean isSame(DataSource dataSource, @Nullable DataSource other) {
+		return Objects.equals(dataSource, other);
+	}
+
 	/** Return the holder of the connection that is bound to this thread, if any. */
 	public @Nullable Object boundConnection() {
 		return TransactionSynchronizationManager.getResource(this.dataSource);
@@ -78,7 +88,7 @@ public final class ManagedDatabase {
 	/** Return the fencing table, or {@code null} if this database does not have one. */
 	@Nullable FencingTable fencingTable() {
 		FencingTable table = (this.table != null) ? this.table.get() : null;
-		return (table != null && table.dataSource().equals(this.dataSource)) ? table : null;
+		return (table != null && isSame(table.dataSource(), this.dataSource)) ? table : null;
 	}
 
 	/**

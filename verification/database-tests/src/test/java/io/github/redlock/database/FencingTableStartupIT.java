@@ -5,11 +5,14 @@
 
 package io.github.redlock.database;
 
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 
 import javax.sql.DataSource;
 
+import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
@@ -20,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceInitializationAutoConfiguration;
@@ -27,9 +31,15 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerA
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.BDDMockito.given;
@@ -116,6 +126,47 @@ class FencingTableStartupIT {
 		one.withBean("second", DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(database()),
 				(definition) -> definition.setPrimary(true))
 			.run((context) -> assertThat(context).hasSingleBean(FencingTable.class));
+	}
+
+	@Test
+	void fencesThroughProxiesThatAreNotEqualToThemselves() {
+		DataSource monitored = forwarding(DataSource.class, database());
+		this.withoutDatabase.withBean("first", DataSourceTransactionManager.class, monitored)
+			.withBean("second", PlatformTransactionManager.class,
+					() -> forwarding(PlatformTransactionManager.class, new DataSourceTransactionManager(monitored)))
+			.run((context) -> {
+				context.getBeansOfType(PlatformTransactionManager.class)
+					.forEach((name, manager) -> context.getBean(Redlock.class)
+						.run(name, (lock) -> runTwoTransactions(manager)));
+				assertThat(new JdbcTemplate(monitored).queryForList("SELECT * FROM redlock_fence")).hasSize(2);
+			});
+	}
+
+	/** The inner transaction must recognize the row that the outer one has locked. */
+	private static void runTwoTransactions(PlatformTransactionManager manager) {
+		TransactionTemplate template = new TransactionTemplate(manager);
+		template.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+		template.executeWithoutResult((outer) -> template.executeWithoutResult(TransactionStatus::flush));
+	}
+
+	@Test
+	void detectsLazyRoutingBehindProxyThatIsNotEqualToItself() {
+		DataSource unknown = new DelegatingDataSource(database());
+		DataSource monitored = forwarding(DataSource.class, new LazyConnectionDataSourceProxy(unknown));
+		assertFails(this.withoutDatabase.withBean(DataSourceTransactionManager.class, monitored), "connects lazily");
+	}
+
+	/**
+	 * Create a proxy that forwards every method, including {@code equals}, and that wraps
+	 * connections in the same way.
+	 */
+	private static <T> T forwarding(Class<T> type, T target) {
+		return type.cast(Proxy.newProxyInstance(FencingTableStartupIT.class.getClassLoader(),
+				ClassUtils.getAllInterfaces(target), (proxy, method, arguments) -> {
+					Object result = AopUtils.invokeJoinpointUsingReflection(target, method, arguments);
+					return (result instanceof Connection connection) ? forwarding(Connection.class, connection)
+							: result;
+				}));
 	}
 
 	private static DataSource database() {
