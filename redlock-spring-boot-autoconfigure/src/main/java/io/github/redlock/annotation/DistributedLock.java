@@ -302,6 +302,13 @@ public @interface DistributedLock {
 	 * fencing table. This attribute applies only if {@code redlock.fencing.jdbc.enabled}
 	 * is {@code true}. Read locks, semaphore permits and locks with the
 	 * {@link LockLossPolicy#LOG LOG} policy are never fenced.
+	 * <p>
+	 * With the table, no update is lost if each writer acquires the lock, then begins a
+	 * transaction, and in that transaction reads the data from the database and writes
+	 * it. The token and the data must be committed together, so do not write that data in
+	 * a second transaction ({@code REQUIRES_NEW}) inside the first, and run no DDL
+	 * statement in it on MySQL or MariaDB. The transaction reference lists the conditions
+	 * on the database setup.
 	 * @return {@code true} by default
 	 */
 	boolean fenced() default true;
