@@ -124,7 +124,20 @@ class ResumedTransactionTests {
 		this.manager.commit(inner);
 		this.lock.unlock();
 		assertThatIllegalStateException().isThrownBy(this::commit)
-			.withMessageContaining("call lock() before getTransaction()");
+			.withMessageContainingAll("unlock() before commit()", "lock() before the outermost getTransaction()");
+	}
+
+	@Test
+	void programmaticTransactionThatUnlocksBeforeItsCommitStoresItsOwnToken() {
+		TransactionStatus inner = this.manager.getTransaction(REQUIRES_NEW);
+		this.lock.lock();
+		book("helper");
+		this.lock.unlock();
+		this.manager.commit(inner);
+		this.helper
+			.withoutTransaction(() -> assertThat(this.jdbc.queryForList("SELECT * FROM redlock_fence")).hasSize(1));
+		commit();
+		assertThat(bookings()).containsExactly("helper");
 	}
 
 	@Test
