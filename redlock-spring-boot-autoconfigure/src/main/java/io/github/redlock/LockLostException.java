@@ -62,8 +62,8 @@ public class LockLostException extends RedlockException {
 	 * repeat transactional work. {@code false} means that the outcome is unknown.
 	 * <p>
 	 * This flag does not cover auto-commit writes, remote calls, or transactions that the
-	 * library does not guard, such as those on other threads. On MySQL and MariaDB, it
-	 * also does not cover writes that a DDL statement has committed implicitly.
+	 * library does not guard, such as those on other threads. On MySQL, MariaDB and H2,
+	 * it also does not cover writes that a DDL statement has committed implicitly.
 	 * @return {@code true} if the transactional work was rolled back
 	 */
 	public boolean isRolledBack() {
