@@ -159,7 +159,8 @@ public final class DatabaseServer implements AutoCloseable {
 		int port = RedisServer.freePort();
 		List<String> server = List.of(executable, "--no-defaults", "--user=" + System.getProperty("user.name"),
 				"--datadir=" + directory.resolve("data"), "--innodb-redo-log-capacity=8M",
-				"--innodb-flush-log-at-trx-commit=0", "--innodb-flush-method=nosync", "--skip-log-bin");
+				"--innodb-flush-log-at-trx-commit=0", "--innodb-flush-method=nosync", "--skip-log-bin",
+				"--innodb-log-writer-threads=off", "--performance-schema=off");
 		start(directory, server, "--initialize-insecure").onExit().join();
 		return ready("jdbc:mysql://127.0.0.1:" + port + "/test?createDatabaseIfNotExist=true",
 				start(directory, server, "--socket=" + directory.resolve("socket"), "--port=" + port,
