@@ -10,7 +10,7 @@
 
 	<artifactId>redlock-database-tests</artifactId>
 	<name>Redlock for Spring Boot: database tests</name>
-	<description>Tests locks together with JDBC, JPA, JTA, MyBatis, jOOQ, R2DBC and Spring Batch on H2, PostgreSQL and MariaDB. Not published.</description>
+	<description>Tests locks together with JDBC, JPA, JTA, MyBatis, jOOQ, R2DBC and Spring Batch on H2, PostgreSQL, MySQL and MariaDB. Not published.</description>
 
 	<dependencies>
 		<dependency>
@@ -207,6 +207,7 @@
 				<configuration>
 					<testIncludes>
 						<testInclude>io/github/redlock/database/**</testInclude>
+						<testInclude>io/github/redlock/explorer/**</testInclude>
 						<testInclude>io/github/redlock/internal/fencing/MySqlUpsertContract.java</testInclude>
 						<testInclude>io/github/redlock/internal/fencing/MySqlUpsertIT.java</testInclude>
 						<testInclude>io/github/redlock/internal/fencing/PostgreSqlRepliesTests.java</testInclude>
