@@ -118,6 +118,11 @@ scenarios:
     run: lockedTx{new{write} book}
     stored: [A1, A2]
 
+  - name: without a snapshot, a transaction sees the booking of its inner transaction
+    run: lockedTx{new{book} book}
+    snapshot: false
+    stored: [A1, A2]
+
   - name: a locked REQUIRES_NEW method is fenced even if its caller rolls back
     run: tx!{lockedNew{book pause}} ; lockedTx{book} ; SILENT
     databases: [h2, postgresql]
@@ -157,6 +162,10 @@ scenarios:
     snapshot: false
     stored: [B1]
     costs: [LOCK_LOST]
+
+  - name: commits a booking that follows a rolled-back one
+    run: tx{nested!{lockedTx{book}} lockedTx{book}}
+    stored: [A2]
 
   - name: the commit stores the token again after a rollback to a savepoint
     run: tx{nested!{lock} book pause} unlock ; lockedTx{book} ; SILENT

@@ -54,7 +54,7 @@ class PoolerIT {
 	}
 
 	private ConfigurableApplicationContext start(String url, String... properties) {
-		return this.opened.add(new SpringApplicationBuilder(FencingTableIT.Application.class)
+		return this.opened.add(new SpringApplicationBuilder(AbstractFencingContract.Application.class)
 			.web(WebApplicationType.NONE)
 			.properties(AbstractDatabaseContract.FENCED)
 			.properties(AbstractDatabaseContract.WITHOUT_JPA, "spring.main.banner-mode=off", "logging.level.root=warn",
