@@ -65,10 +65,19 @@ public @interface ScheduledLock {
 
 	/**
 	 * The minimum time that the task stays locked, measured from its start, such as
-	 * {@code 1m}. It is required unless the method has only cron schedules. Choose a
-	 * value that is greater than the clock difference between the instances plus any wait
-	 * for a scheduler thread. The value must be shorter than the scheduling interval, and
-	 * must not exceed {@link #maxHold()}.
+	 * {@code 1m}. It is required unless the method has only cron schedules. It must be
+	 * shorter than the interval, and must not exceed {@link #maxHold()}. Any call during
+	 * that time is skipped, including a manual call or a retry.
+	 * <ul>
+	 * <li>For a fixed rate or delay, use 95% of the interval, such as {@code 285s} for
+	 * five minutes. Each instance counts from its own startup, so with a much shorter
+	 * time, several instances run the task in each interval.</li>
+	 * <li>If a cron task calls the method on its own thread, as in a loop over tenants, a
+	 * short time is enough, because the scheduled time is reserved.</li>
+	 * <li>If the times of a cron task cannot be reserved, for example because it calls
+	 * the method on another thread, use more than any instance can lag behind the
+	 * first.</li>
+	 * </ul>
 	 * @return the minimum hold time, none by default
 	 */
 	@AliasFor(annotation = DistributedLock.class)

@@ -191,7 +191,7 @@ class ScheduledLockConfigurerTests {
 		this.runner.withBean(type)
 			.run((context) -> assertThat(context).getFailure()
 				.hasMessageContaining("'holdAtLeast' is not set, but it is required unless")
-				.hasStackTraceContaining("Set it to more than"));
+				.hasStackTraceContaining("95% of the interval"));
 	}
 
 	@Test

@@ -13,10 +13,14 @@ import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -49,6 +53,72 @@ class MinimumHoldTests {
 			job.run();
 			assertThat(job.runs()).isEqualTo(2);
 		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 150, 280, 290 })
+	void valueFromStartupErrorGivesOneRunForEachIntervalOnTwoInstances(int offsetSeconds) {
+		String hold = startupError(instance(WithoutHold.class)).replaceAll("(?s).*holdAtLeast = \"(\\w+)\".*", "$1");
+		assertThat(hold).isEqualTo("285s");
+		ApplicationContextRunner corrected = instance(EveryFiveMinutes.class).withPropertyValues("hold=" + hold);
+		corrected.run((first) -> corrected.run((second) -> {
+			EveryFiveMinutes early = first.getBean(EveryFiveMinutes.class);
+			EveryFiveMinutes late = second.getBean(EveryFiveMinutes.class);
+			early.run();
+			for (int interval = 1; interval <= 6; interval++) {
+				this.cluster.time().advance(Duration.ofSeconds(offsetSeconds));
+				late.run();
+				this.cluster.time().advance(Duration.ofMinutes(5).minusSeconds(offsetSeconds));
+				early.run();
+				assertThat(early.runs() + late.runs()).isEqualTo(1 + interval);
+			}
+		}));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1h, 57m", "PT10S, 9500ms", "60000, 57s" })
+	void startupErrorResolvesPlaceholderOfFixedDelay(String delay, String hold) {
+		assertThat(startupError(instance(Delayed.class).withPropertyValues("delay=" + delay)))
+			.contains("holdAtLeast = \"" + hold + "\"");
+	}
+
+	@Test
+	void startupErrorExplainsMethodsWithoutInterval() {
+		assertThat(startupError(instance(Unscheduled.class))).contains("loop over tenants", "95% of the interval");
+		assertThat(startupError(instance(Delayed.class).withPropertyValues("delay="))).contains("runs only once");
+	}
+
+	private static String startupError(ApplicationContextRunner instance) {
+		StringBuilder message = new StringBuilder();
+		instance.run((context) -> message
+			.append(NestedExceptionUtils.getMostSpecificCause(context.getStartupFailure()).getLocalizedMessage()));
+		return message.toString();
+	}
+
+	static class Delayed {
+
+		@Scheduled(initialDelay = 1, fixedDelayString = "${delay}")
+		@ScheduledLock(name = "job")
+		public void run() {
+		}
+
+	}
+
+	static class WithoutHold {
+
+		@Scheduled(fixedRate = 5, timeUnit = TimeUnit.MINUTES)
+		@ScheduledLock(name = "job")
+		public void run() {
+		}
+
+	}
+
+	static class Unscheduled {
+
+		@ScheduledLock(name = "job", key = "#tenant")
+		public void run(String tenant) {
+		}
+
 	}
 
 	static class EveryFiveMinutes {

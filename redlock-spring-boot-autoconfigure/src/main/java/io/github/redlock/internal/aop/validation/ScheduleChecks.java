@@ -7,19 +7,14 @@ package io.github.redlock.internal.aop.validation;
 
 import java.lang.reflect.Method;
 import java.time.Duration;
-import java.time.LocalDateTime;
-import java.time.temporal.ChronoUnit;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import io.github.redlock.internal.aop.DistributedLockAttributes;
 import io.github.redlock.internal.aop.LockAnnotations;
+import io.github.redlock.internal.aop.ScheduleIntervals;
 import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
@@ -27,20 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.format.annotation.DurationFormat.Unit;
-import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.support.CronExpression;
-import org.springframework.util.StringUtils;
 import org.springframework.util.StringValueResolver;
 
 /** Reports a scheduled task that would run more or less often than its schedule says. */
 final class ScheduleChecks {
-
-	/** The number of executions of a cron schedule whose intervals are compared. */
-	private static final int CRON_EXECUTIONS = 100;
-
-	private static final LocalDateTime CRON_START = LocalDateTime.of(2024, 1, 1, 0, 0);
 
 	private static final Logger logger = LoggerFactory.getLogger(ScheduleChecks.class);
 
@@ -70,14 +56,13 @@ final class ScheduleChecks {
 				.warn("{} combines @Scheduled with a plain @DistributedLock, so each instance can run the task in turn."
 						+ " Use @ScheduledLock to run it on only one instance at each scheduled time", task);
 		}
-		schedules.stream()
-			.flatMap((schedule) -> period(schedule, this.placeholders).stream())
-			.min(Comparator.naturalOrder())
+		ScheduleIntervals.shortest(schedules, this.placeholders)
 			.filter((period) -> holdAtLeast.compareTo(period) >= 0 && !holdAtLeast.isZero())
 			.ifPresent((period) -> logger.warn(
 					"{} is scheduled every {}, but holdAtLeast = {} keeps it locked for longer,"
-							+ " so executions are skipped on all instances. Make 'holdAtLeast' shorter than the period",
-					task, LockRules.format(period), LockRules.format(holdAtLeast)));
+							+ " so executions are skipped on all instances. {}",
+					task, LockRules.format(period), LockRules.format(holdAtLeast),
+					ScheduleIntervals.holdAdvice(period)));
 	}
 
 	boolean foundScheduledLock() {
@@ -97,35 +82,6 @@ final class ScheduleChecks {
 				.anyMatch((each) -> !Scheduled.CRON_DISABLED.equals(this.placeholders.resolveStringValue(each.cron()))))
 			.map(DistributedLockAttributes::description)
 			.findFirst();
-	}
-
-	/** Return the shortest interval of a schedule, unless it is disabled or runs once. */
-	private static Optional<Duration> period(Scheduled schedule, StringValueResolver placeholders) {
-		long number = Math.max(schedule.fixedRate(), schedule.fixedDelay());
-		ChronoUnit unit = schedule.timeUnit().toChronoUnit();
-		try {
-			String cron = placeholders.resolveStringValue(schedule.cron());
-			String text = placeholders.resolveStringValue(schedule.fixedRateString() + schedule.fixedDelayString());
-			if (StringUtils.hasText(cron)) {
-				return shortestInterval(CronExpression.parse(cron));
-			}
-			return StringUtils.hasText(text)
-					? Optional.of(DurationFormatterUtils.detectAndParse(text, Unit.fromChronoUnit(unit)))
-					: Optional.of(Duration.of(number, unit)).filter((period) -> !period.isNegative());
-		}
-		catch (IllegalArgumentException ex) {
-			// The schedule is disabled, or the scheduler reports that it is invalid.
-			return Optional.empty();
-		}
-	}
-
-	private static Optional<Duration> shortestInterval(CronExpression cron) {
-		List<LocalDateTime> times = Stream.iterate(cron.next(CRON_START), Objects::nonNull, cron::next)
-			.limit(CRON_EXECUTIONS)
-			.toList();
-		return IntStream.range(1, times.size())
-			.mapToObj((i) -> Duration.between(times.get(i - 1), times.get(i)))
-			.min(Comparator.naturalOrder());
 	}
 
 }

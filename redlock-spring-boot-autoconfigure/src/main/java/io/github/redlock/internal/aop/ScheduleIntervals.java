@@ -1,0 +1,94 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.aop;
+
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.github.redlock.internal.options.LockRules;
+
+import org.springframework.format.annotation.DurationFormat.Unit;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.support.CronExpression;
+import org.springframework.util.StringUtils;
+import org.springframework.util.StringValueResolver;
+
+/**
+ * Derives the interval of a {@code @Scheduled} method, and the minimum hold time that
+ * suits it.
+ */
+public final class ScheduleIntervals {
+
+	/**
+	 * With a fixed rate or delay, each instance counts from its own startup, so the hold
+	 * must cover nearly the whole interval. The rest lets the holder's next run start on
+	 * time.
+	 */
+	private static final int HOLD_PERCENT = 95;
+
+	/** The number of executions of a cron schedule whose intervals are compared. */
+	private static final int CRON_EXECUTIONS = 100;
+
+	private static final LocalDateTime CRON_START = LocalDateTime.of(2024, 1, 1, 0, 0);
+
+	private ScheduleIntervals() {
+	}
+
+	/** Return the shortest interval of the given schedules, if any of them repeats. */
+	public static Optional<Duration> shortest(Set<Scheduled> schedules, StringValueResolver placeholders) {
+		return schedules.stream()
+			.flatMap((schedule) -> period(schedule, placeholders).stream())
+			.min(Comparator.naturalOrder());
+	}
+
+	/**
+	 * Return an instruction with the {@code holdAtLeast} value for the given interval.
+	 */
+	public static String holdAdvice(Duration interval) {
+		Duration hold = interval.multipliedBy(HOLD_PERCENT).dividedBy(100).truncatedTo(ChronoUnit.MILLIS);
+		return "Set holdAtLeast = \"" + LockRules.format(hold) + "\", which is " + HOLD_PERCENT + "% of the interval ("
+				+ LockRules.format(interval) + "), and adjust it whenever the interval changes";
+	}
+
+	/** Return the shortest interval of a schedule, unless it is disabled or runs once. */
+	private static Optional<Duration> period(Scheduled schedule, StringValueResolver placeholders) {
+		long number = Math.max(schedule.fixedRate(), schedule.fixedDelay());
+		ChronoUnit unit = schedule.timeUnit().toChronoUnit();
+		try {
+			String cron = placeholders.resolveStringValue(schedule.cron());
+			String text = placeholders.resolveStringValue(schedule.fixedRateString() + schedule.fixedDelayString());
+			if (StringUtils.hasText(cron)) {
+				return shortestInterval(CronExpression.parse(cron));
+			}
+			return StringUtils.hasText(text)
+					? Optional.of(DurationFormatterUtils.detectAndParse(text, Unit.fromChronoUnit(unit)))
+					: Optional.of(Duration.of(number, unit)).filter((period) -> !period.isNegative());
+		}
+		catch (IllegalArgumentException ex) {
+			// The schedule is disabled, or the scheduler reports that it is invalid.
+			return Optional.empty();
+		}
+	}
+
+	private static Optional<Duration> shortestInterval(CronExpression cron) {
+		List<LocalDateTime> times = Stream.iterate(cron.next(CRON_START), Objects::nonNull, cron::next)
+			.limit(CRON_EXECUTIONS)
+			.toList();
+		return IntStream.range(1, times.size())
+			.mapToObj((i) -> Duration.between(times.get(i - 1), times.get(i)))
+			.min(Comparator.naturalOrder());
+	}
+
+}
