@@ -10,25 +10,31 @@ import java.util.List;
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.annotation.ScheduledLock;
+import io.github.redlock.support.LogCapture;
 import io.github.redlock.test.AutoConfigureRedlock;
 import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.resilience.annotation.EnableResilientMethods;
+import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.mockito.BDDMockito.then;
 import static org.mockito.BDDMockito.willAnswer;
+import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.times;
 
 /** Runs the examples of the scheduled task guide. */
-@SpringJUnitConfig({ AopAutoConfiguration.class, ScheduledTaskGuideTests.Tasks.class })
+@SpringJUnitConfig({ AopAutoConfiguration.class, ScheduledTaskGuideTests.Tasks.class,
+		ScheduledTaskGuideTests.Inventory.class })
 @AutoConfigureRedlock
 class ScheduledTaskGuideTests {
 
@@ -49,10 +55,17 @@ class ScheduledTaskGuideTests {
 	void jobWithFixedRateIsSkippedUntilItsLockIsFreed(@Autowired InMemoryLocks locks) {
 		this.tasks.synchronizeInventory();
 		this.tasks.synchronizeInventory();
-		then(this.work).should().synchronize();
+		then(this.work).should().fetchStock();
 		locks.free("inventory-sync");
 		this.tasks.synchronizeInventory();
-		then(this.work).should(times(2)).synchronize();
+		then(this.work).should(times(2)).fetchStock();
+	}
+
+	@Test
+	void retryOnAnotherBeanRunsUnderLockOfJob() {
+		willThrow(new IllegalStateException()).willDoNothing().given(this.work).fetchStock();
+		assertThat(LogCapture.during(this.tasks::synchronizeInventory)).isEmpty();
+		then(this.work).should(times(2)).fetchStock();
 	}
 
 	@Test
@@ -68,7 +81,7 @@ class ScheduledTaskGuideTests {
 			CurrentLock.assertLocked("nightly-report");
 			return null;
 		}).given(asserting).create();
-		Tasks job = new Tasks(asserting);
+		Tasks job = new Tasks(asserting, new Inventory(asserting));
 		try (InMemoryLocks locks = InMemoryLocks.create()) {
 			locks.getRedlock().run("nightly-report", (lock) -> job.createReport());
 		}
@@ -95,9 +108,25 @@ class ScheduledTaskGuideTests {
 
 		void run(String tenant);
 
-		void synchronize();
+		void fetchStock();
 
 		void deleteExpired();
+
+	}
+
+	@EnableResilientMethods
+	static class Inventory {
+
+		private final Work warehouse;
+
+		Inventory(Work warehouse) {
+			this.warehouse = warehouse;
+		}
+
+		@Retryable(maxRetries = 2, delay = 100)
+		public void synchronize() {
+			this.warehouse.fetchStock();
+		}
 
 	}
 
@@ -124,12 +153,12 @@ class ScheduledTaskGuideTests {
 
 		private final Work importer;
 
-		private final Work inventory;
+		private final Inventory inventory;
 
-		Tasks(Work work) {
+		Tasks(Work work, Inventory inventory) {
 			this.reports = work;
 			this.importer = work;
-			this.inventory = work;
+			this.inventory = inventory;
 		}
 
 		@Scheduled(cron = "0 0 3 * * *", zone = "UTC")

@@ -8,10 +8,14 @@ package io.github.redlock.internal.aop;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.CurrentLock;
+import io.github.redlock.LockContentionException;
 import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,9 +25,13 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.resilience.annotation.EnableResilientMethods;
+import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Scheduled;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
  * Tests jobs with {@code holdAtLeast}, on instances that share their nodes and virtual
@@ -88,11 +96,78 @@ class MinimumHoldTests {
 		assertThat(startupError(instance(Delayed.class).withPropertyValues("delay="))).contains("runs only once");
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void warnsOnceThatRetryOfFailedJobIsSkipped(boolean failsOnInnerLock) {
+		this.cluster.client().acquire("inner", Duration.ofHours(1));
+		instance(RetriedJobs.class).run((context) -> {
+			Runnable failing = failsOnInnerLock ? () -> context.getBean(Redlock.class).acquire("inner")
+					: MinimumHoldTests::failJob;
+			Runnable run = () -> context.getBean(RetriedJobs.class).held(failing);
+			assertThat(LogCapture.during(run)).singleElement()
+				.asString()
+				.contains("RetriedJobs.held", "is skipped until holdAtLeast has elapsed",
+						failsOnInnerLock ? "[inner]" : "partner is down");
+			this.cluster.time().advance(Duration.ofMinutes(2));
+			assertThat(LogCapture.during(run)).isEmpty();
+		});
+	}
+
+	@Test
+	void warnsIfJobFailsWithError() {
+		Runnable failing = () -> {
+			throw new NoClassDefFoundError("Partner");
+		};
+		instance(RetriedJobs.class).run((context) -> {
+			Runnable run = () -> context.getBean(RetriedJobs.class).held(failing);
+			assertThat(LogCapture.during(run)).singleElement().asString().contains("NoClassDefFoundError");
+		});
+	}
+
+	@Test
+	void doesNotWarnUnlessRetryOfFailedJobIsSkipped() {
+		instance(RetriedJobs.class).run((context) -> assertThat(LogCapture.during(() -> {
+			RetriedJobs jobs = context.getBean(RetriedJobs.class);
+			jobs.held(CurrentLock::assertLocked);
+			jobs.held(MinimumHoldTests::failJob);
+			assertThatIllegalStateException().isThrownBy(jobs::withoutHold);
+			assertThatExceptionOfType(LockContentionException.class).isThrownBy(jobs::withoutSkipping);
+		})).isEmpty());
+	}
+
+	private static void failJob() {
+		throw new IllegalStateException("The partner is down");
+	}
+
 	private static String startupError(ApplicationContextRunner instance) {
 		StringBuilder message = new StringBuilder();
 		instance.run((context) -> message
 			.append(NestedExceptionUtils.getMostSpecificCause(context.getStartupFailure()).getLocalizedMessage()));
 		return message.toString();
+	}
+
+	@EnableResilientMethods
+	static class RetriedJobs {
+
+		@Retryable(delay = 0)
+		@ScheduledLock(name = "held", holdAtLeast = "1m")
+		public void held(Runnable work) {
+			work.run();
+		}
+
+		@Retryable(delay = 0)
+		@Scheduled(cron = "-")
+		@ScheduledLock(name = "cron")
+		public void withoutHold() {
+			failJob();
+		}
+
+		@Retryable(delay = 0)
+		@DistributedLock(name = "throttle", holdAtLeast = "1m")
+		public void withoutSkipping() {
+			failJob();
+		}
+
 	}
 
 	static class Delayed {
