@@ -103,7 +103,7 @@ class DeploymentChecksIT {
 
 	@Test
 	@Tag("long")
-	void warnsWhenProgrammaticDurationExceedsQuarantine() {
+	void warnsIfProgrammaticTtlExceedsQuarantineButNotAboutMinimumHoldTime() {
 		this.runner.withPropertyValues("redlock.restart-quarantine=1s", "redlock.ttl=1s").run((context) -> {
 			LockOptions options = LockOptions.builder()
 				.waitTime(Duration.ofSeconds(20))
@@ -114,8 +114,8 @@ class DeploymentChecksIT {
 						.acquire("a", options.withTtl(Duration.ofSeconds(8)))
 						.extend(Duration.ofSeconds(9))
 						.releaseAfter(Duration.ofSeconds(10)))))
-				.contains("holdAtLeast 7000ms exceeds", "TTL 8000ms exceeds", "TTL 9000ms exceeds",
-						"holdAtLeast 10000ms exceeds");
+				.contains("TTL 8000ms exceeds", "TTL 9000ms exceeds")
+				.doesNotContain("7000ms", "10000ms");
 		});
 	}
 

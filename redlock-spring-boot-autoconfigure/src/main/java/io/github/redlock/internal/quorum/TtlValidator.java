@@ -55,15 +55,20 @@ public final class TtlValidator {
 		}
 	}
 
-	public void warnIfAboveQuarantine(String name, Duration duration) {
-		if (isAboveQuarantine(duration) && this.tooLong.size() < MAX_WARNINGS && this.tooLong.add(duration)) {
-			logger.warn("{}", describe(name, duration));
+	/**
+	 * Warn about a TTL that outlasts the quarantine. A minimum hold time is not checked.
+	 * Its work has ended, so losing it causes no second holder, whereas a quarantine of
+	 * that length could stop all locking for hours.
+	 */
+	public void warnIfAboveQuarantine(Duration ttl) {
+		if (isAboveQuarantine(ttl) && this.tooLong.size() < MAX_WARNINGS && this.tooLong.add(ttl)) {
+			logger.warn("{}", describe(ttl));
 		}
 	}
 
 	public void rejectIfAboveQuarantine(Duration ttl) {
 		if (isAboveQuarantine(ttl)) {
-			throw new IllegalArgumentException(describe("TTL", ttl));
+			throw new IllegalArgumentException(describe(ttl));
 		}
 	}
 
@@ -71,10 +76,11 @@ public final class TtlValidator {
 		return !this.quarantine.isZero() && duration.compareTo(this.quarantine) > 0;
 	}
 
-	private String describe(String name, Duration duration) {
-		return name + " " + duration.toMillis() + "ms exceeds redlock.restart-quarantine (" + this.quarantine.toMillis()
-				+ "ms), so a node that restarts without its data could grant the lock twice. Increase the quarantine"
-				+ " or reduce the " + name;
+	private String describe(Duration ttl) {
+		return "TTL " + ttl.toMillis() + "ms exceeds redlock.restart-quarantine (" + this.quarantine.toMillis()
+				+ "ms), so a node that restarts without its data could grant the lock twice. Reduce the TTL, and let"
+				+ " the lock be renewed if its work takes longer. A longer quarantine is also safe, but a restarted"
+				+ " node grants no lock for that time";
 	}
 
 }
