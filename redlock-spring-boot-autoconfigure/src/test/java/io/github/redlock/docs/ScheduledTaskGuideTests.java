@@ -5,10 +5,15 @@
 
 package io.github.redlock.docs;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.test.AutoConfigureRedlock;
@@ -26,15 +31,17 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.BDDMockito.then;
 import static org.mockito.BDDMockito.willAnswer;
 import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.times;
 
 /** Runs the examples of the scheduled task guide. */
 @SpringJUnitConfig({ AopAutoConfiguration.class, ScheduledTaskGuideTests.Tasks.class,
-		ScheduledTaskGuideTests.Inventory.class })
+		ScheduledTaskGuideTests.Inventory.class, ScheduledTaskGuideTests.IndexJobs.class })
 @AutoConfigureRedlock
 class ScheduledTaskGuideTests {
 
@@ -66,6 +73,24 @@ class ScheduledTaskGuideTests {
 		willThrow(new IllegalStateException()).willDoNothing().given(this.work).fetchStock();
 		assertThat(LogCapture.during(this.tasks::synchronizeInventory)).isEmpty();
 		then(this.work).should(times(2)).fetchStock();
+	}
+
+	@Test
+	void jobWaitsForOtherJobWhileItsOwnDuplicateIsSkipped(@Autowired IndexJobs jobs, @Autowired Redlock redlock) {
+		FutureTask<Void> rebuild = new FutureTask<>(jobs::rebuildIndex, null);
+		willAnswer((call) -> {
+			new Thread(rebuild).start();
+			await().until(() -> redlock.status()
+				.waiting()
+				.stream()
+				.anyMatch((waiter) -> waiter.resources().contains("index")));
+			CompletableFuture.runAsync(jobs::rebuildIndex).join();
+			then(this.work).should(never()).rebuild();
+			return null;
+		}).given(this.work).update();
+		jobs.updateIndex();
+		assertThat(rebuild).succeedsWithin(Duration.ofSeconds(30));
+		then(this.work).should().rebuild();
 	}
 
 	@Test
@@ -112,6 +137,10 @@ class ScheduledTaskGuideTests {
 
 		void deleteExpired();
 
+		void update();
+
+		void rebuild();
+
 	}
 
 	@EnableResilientMethods
@@ -126,6 +155,30 @@ class ScheduledTaskGuideTests {
 		@Retryable(maxRetries = 2, delay = 100)
 		public void synchronize() {
 			this.warehouse.fetchStock();
+		}
+
+	}
+
+	static class IndexJobs {
+
+		private final Work index;
+
+		IndexJobs(Work index) {
+			this.index = index;
+		}
+
+		@Scheduled(cron = "0 */5 * * * *", zone = "UTC")
+		@ScheduledLock(name = "index-update")
+		@DistributedLock(name = "index", waitTimeString = "30m")
+		public void updateIndex() {
+			this.index.update();
+		}
+
+		@Scheduled(cron = "0 0 3 * * *", zone = "UTC")
+		@ScheduledLock(name = "index-rebuild")
+		@DistributedLock(name = "index", waitTimeString = "30m")
+		public void rebuildIndex() {
+			this.index.rebuild();
 		}
 
 	}
