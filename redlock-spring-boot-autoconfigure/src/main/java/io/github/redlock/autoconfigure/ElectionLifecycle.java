@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import io.github.redlock.LeaderElection;
 import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.election.DefaultLeaderElection;
+import io.github.redlock.internal.options.LockRules;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,6 +114,7 @@ final class ElectionLifecycle implements SmartLifecycle, SmartApplicationListene
 		return Stream
 			.concat(elections().stream().filter(DefaultLeaderElection::isPending).map(DefaultLeaderElection::name),
 					lazy)
+			.map(LockRules::format)
 			.toList();
 	}
 

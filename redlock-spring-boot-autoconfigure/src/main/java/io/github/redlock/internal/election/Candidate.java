@@ -50,6 +50,12 @@ final class Candidate {
 
 	private final String name;
 
+	/**
+	 * The escaped name, for messages and for the name of the thread, which logs also
+	 * show.
+	 */
+	private final String displayName;
+
 	private final NodeGroup nodes;
 
 	private final Supplier<DefaultLockHandle> acquire;
@@ -76,6 +82,7 @@ final class Candidate {
 
 	Candidate(String name, NodeGroup nodes, Supplier<DefaultLockHandle> acquire, Callbacks callbacks) {
 		this.name = name;
+		this.displayName = LockRules.format(name);
 		this.nodes = nodes;
 		this.acquire = acquire;
 		this.callbacks = callbacks;
@@ -87,7 +94,7 @@ final class Candidate {
 		this.withdrawnAt = this.nodes.time.nanoTime();
 		this.active = active;
 		if (active && this.thread == null) {
-			Thread created = DaemonThreads.create("redlock-leader-" + this.name, this::run);
+			Thread created = DaemonThreads.create("redlock-leader-" + this.displayName, this::run);
 			created.setContextClassLoader(this.classLoader);
 			created.start();
 			this.thread = created;
@@ -138,7 +145,8 @@ final class Candidate {
 			logger.warn(
 					"A callback of leader election '{}' did not return within {}, so the lock {}."
 							+ " Check where thread 'redlock-leader-{}' is blocked",
-					this.name, LockRules.format(timeout), abandon ? "is left to expire" : "is still held", this.name);
+					this.displayName, LockRules.format(timeout), abandon ? "is left to expire" : "is still held",
+					this.displayName);
 		}
 		if (abandon) {
 			// Do not release the lock, because the leader's work may still be running.
@@ -195,7 +203,7 @@ final class Candidate {
 			boolean stopped = !this.active
 					|| (ex instanceof LockNotAcquiredException failure && failure.getReason() == Reason.INTERRUPTED);
 			if (!stopped) {
-				logger.warn("Leader election '{}' failed and is retried", this.name, ex);
+				logger.warn("Leader election '{}' failed and is retried", this.displayName, ex);
 			}
 			return stopped;
 		}
@@ -211,7 +219,7 @@ final class Candidate {
 		if (!beginTerm(current)) {
 			return !this.active;
 		}
-		logger.info("Elected leader of '{}'", this.name);
+		logger.info("Elected leader of '{}'", this.displayName);
 		this.nodes.events.fire(LeaderElectedEvent.class, (set) -> new LeaderElectedEvent(set, this.name));
 		if (!invoke("onElected", this.callbacks.onElected, lock)) {
 			current.end(End.FAILED);
@@ -219,7 +227,7 @@ final class Candidate {
 		End end = current.awaitEnd();
 		setInterruptible(false);
 		logger.atLevel((end == End.NOT_RENEWED) ? Level.WARN : Level.INFO)
-			.log("No longer the leader of '{}': {}", this.name, end.description);
+			.log("No longer the leader of '{}': {}", this.displayName, end.description);
 		this.nodes.events.fire(LeaderRevokedEvent.class,
 				(set) -> new LeaderRevokedEvent(set, this.name, end.description));
 		Runnable revoked = this.callbacks.onRevoked;
@@ -253,7 +261,7 @@ final class Candidate {
 		}
 		catch (Throwable ex) {
 			if (isLeader() || !(ex instanceof InterruptedException || ex instanceof LockLostException)) {
-				logger.error("The {} callback of leader election '{}' failed", method, this.name, ex);
+				logger.error("The {} callback of leader election '{}' failed", method, this.displayName, ex);
 			}
 			return false;
 		}
@@ -267,7 +275,7 @@ final class Candidate {
 			}
 		}
 		catch (InterruptedException ex) {
-			logger.debug("Leader election '{}' was interrupted", this.name);
+			logger.debug("Leader election '{}' was interrupted", this.displayName);
 		}
 	}
 

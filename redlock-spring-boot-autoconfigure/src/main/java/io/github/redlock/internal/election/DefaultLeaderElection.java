@@ -119,8 +119,8 @@ public final class DefaultLeaderElection implements LeaderElection {
 	private LeaderElection configure(String method, @Nullable Object current, Runnable setter) {
 		synchronized (this.monitor) {
 			if (current != null || this.state != State.NEW) {
-				throw new IllegalStateException(
-						"Call " + method + " of leader election '" + this.name + "' once, before start()");
+				throw new IllegalStateException("Call " + method + " of leader election '" + LockRules.format(this.name)
+						+ "' once, before start()");
 			}
 			setter.run();
 			return this;
@@ -131,7 +131,8 @@ public final class DefaultLeaderElection implements LeaderElection {
 	public void start() {
 		change(() -> {
 			if (this.state == State.CLOSED) {
-				throw new IllegalStateException("Leader election '" + this.name + "' is closed; create a new one");
+				throw new IllegalStateException(
+						"Leader election '" + LockRules.format(this.name) + "' is closed; create a new one");
 			}
 			this.elections.add(this);
 			this.suspended = !this.candidate.isActive() && this.elections.areDeferred();

@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BooleanSupplier;
 
 import io.github.redlock.internal.event.EventDispatcher;
+import io.github.redlock.internal.options.LockRules;
 
 /** The leader elections of one client that have been started. Thread-safe. */
 public final class Elections implements DefaultLeaderElection.Registry {
@@ -34,7 +35,8 @@ public final class Elections implements DefaultLeaderElection.Registry {
 		String name = election.name();
 		if (this.closed) {
 			this.started.remove(election);
-			throw new IllegalStateException("Cannot start leader election '" + name + "': this Redlock is closed");
+			throw new IllegalStateException(
+					"Cannot start leader election '" + LockRules.format(name) + "': this Redlock is closed");
 		}
 		this.events.observe((observer) -> observer.electionStarted(name, () -> isLeader(name)));
 	}

@@ -18,6 +18,7 @@ import io.github.redlock.event.LockNotAcquiredEvent;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
 import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.event.EventDispatcher;
+import io.github.redlock.internal.node.ResourceList;
 import io.github.redlock.internal.quorum.LockValue;
 import io.github.redlock.internal.quorum.VotingRound;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,7 @@ public class AcquisitionResult {
 	/** Create the result of an acquisition that starts now. */
 	AcquisitionResult(LockContext context, List<String> resources, String name) {
 		this.context = context;
-		this.resources = resources;
+		this.resources = ResourceList.of(resources);
 		this.name = name;
 		this.startedAt = context.nanoTime();
 	}
