@@ -24,7 +24,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * Runs the {@code LockNodeContract} tests against a node with a dedicated Jedis
@@ -39,6 +38,16 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 
 	private static LockRequest request(String value, String resource) {
 		return new LockRequest(List.of(resource), value, TTL, 100);
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2, LockRequest.SHARED })
+	void probeLeavesLockWithItsNameAlone(int maxHolders) {
+		LockRequest lock = new LockRequest(List.of(LockKeys.PROBE), "v1", TTL, LockRequest.NO_TOKEN, 1, maxHolders, 0,
+				null);
+		assertThat(await(Votes.ask(node(), LockCommand.ACQUIRE, lock))).isInstanceOf(Vote.Granted.class);
+		assertThat(await(Votes.ask(node(), LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
+		assertThat(await(Votes.ask(node(), LockCommand.EXTEND, lock))).isInstanceOf(Vote.Granted.class);
 	}
 
 	@Test

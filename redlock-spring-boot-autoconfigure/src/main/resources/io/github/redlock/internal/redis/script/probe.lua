@@ -6,7 +6,15 @@
 -- Check that the node can run the commands that are needed for exclusive locks, queues and fencing counters.
 -- KEYS: the key to run the commands on. If a client holds a lock with the same key, the script does not change the key.
 local key, value, ttl = KEYS[1], 'probe', 1000
-if redis.call('SET', key, value, 'PX', ttl, 'NX') or redis.call('GET', key) == value then
+
+-- GET fails on the sorted set of a read lock. That must not fail the probe, whereas a missing permission must.
+local function holdsProbeValue()
+	local reply = redis.pcall('GET', key)
+	local wrongType = type(reply) == 'table' and string.find(reply.err, 'WRONGTYPE', 1, true)
+	return not wrongType and redis.call('GET', key) == value
+end
+
+if redis.call('SET', key, value, 'PX', ttl, 'NX') or holdsProbeValue() then
 	if redis.call('PTTL', key) <= ttl and redis.call('GET', key) == value then
 		redis.call('PEXPIRE', key, ttl)
 		redis.call('DEL', key)
