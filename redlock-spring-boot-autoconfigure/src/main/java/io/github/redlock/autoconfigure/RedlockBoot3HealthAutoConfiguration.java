@@ -17,7 +17,6 @@ import io.github.redlock.actuate.RedlockHealth;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -27,6 +26,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.util.ClassUtils;
@@ -74,6 +74,12 @@ public final class RedlockBoot3HealthAutoConfiguration {
 
 		@Override
 		public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
+			if (Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING)) {
+				// This method runs again at startup. At build time, the Redis properties
+				// may be missing, and the generated code would lose the type of our
+				// indicator.
+				return;
+			}
 			ConfigurableListableBeanFactory beanFactory = (ConfigurableListableBeanFactory) registry;
 			if (registry.containsBeanDefinition("redisHealthContributor") && !isRedisConfigured(beanFactory)) {
 				registry.removeBeanDefinition("redisHealthContributor");
@@ -81,9 +87,9 @@ public final class RedlockBoot3HealthAutoConfiguration {
 			boolean byDefault = this.environment.getProperty("management.health.defaults.enabled", Boolean.class, true);
 			if (this.environment.getProperty("management.health.redlock.enabled", Boolean.class, byDefault)
 					&& !registry.containsBeanDefinition("redlockHealthIndicator")) {
-				RootBeanDefinition indicator = new RootBeanDefinition(Indicator.class);
+				RootBeanDefinition indicator = new RootBeanDefinition(Indicator.class,
+						() -> new Indicator(beanFactory));
 				indicator.setAttribute(FactoryBean.OBJECT_TYPE_ATTRIBUTE, ClassUtils.resolveClassName(INDICATOR, null));
-				indicator.setAutowireMode(AbstractBeanDefinition.AUTOWIRE_CONSTRUCTOR);
 				registry.registerBeanDefinition("redlockHealthIndicator", indicator);
 			}
 		}

@@ -1,0 +1,41 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.autoconfigure;
+
+import org.junit.jupiter.api.Test;
+
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.aot.AbstractAotProcessor;
+import org.springframework.mock.env.MockEnvironment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests the part of {@link RedlockBoot3HealthAutoConfiguration} that needs no class of
+ * Spring Boot 3. The compatibility tests cover its health indicator.
+ */
+class RedlockBoot3HealthAutoConfigurationTests {
+
+	private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+
+	@Test
+	void leavesHealthBeansToStartupDuringAotProcessing() {
+		this.beans.registerBeanDefinition("redisHealthContributor", new RootBeanDefinition(Object.class));
+		TestPropertyValues.of(AbstractAotProcessor.AOT_PROCESSING + "=true")
+			.applyToSystemProperties(() -> adjustBeans(new MockEnvironment()));
+		assertThat(this.beans.getBeanDefinitionNames()).containsExactly("redisHealthContributor");
+		adjustBeans(new MockEnvironment().withProperty("management.health.redlock.enabled", "false"));
+		assertThat(this.beans.getBeanDefinitionNames()).isEmpty();
+	}
+
+	private void adjustBeans(MockEnvironment environment) {
+		RedlockBoot3HealthAutoConfiguration.redlockBoot3Health(environment)
+			.postProcessBeanDefinitionRegistry(this.beans);
+	}
+
+}
