@@ -8,10 +8,12 @@ package io.github.redlock.autoconfigure;
 import io.github.redlock.internal.connection.NodeDriver;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.TypeReference;
+import org.springframework.util.ClassUtils;
 
 /**
  * Registers the resources and reflection hints that a native image requires.
@@ -30,6 +32,11 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 			.of("org.springframework.data.redis.connection.jedis.JedisClientConfiguration");
 		hints.proxies().registerJdkProxy(settings);
 		hints.reflection().registerType(settings, MemberCategory.INVOKE_PUBLIC_METHODS);
+		// Spring Boot finds this method by reflection, to bind
+		// redlock.nodes=a:6379,b:6379.
+		hints.reflection()
+			.registerMethod(ClassUtils.getMethod(RedlockProperties.Node.class, "of", String.class),
+					ExecutableMode.INVOKE);
 		// An observed cron task names this method if it cannot find its own.
 		hints.reflection().registerType(Runnable.class, MemberCategory.INVOKE_PUBLIC_METHODS);
 	}

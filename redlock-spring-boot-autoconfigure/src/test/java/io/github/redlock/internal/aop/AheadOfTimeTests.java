@@ -9,6 +9,7 @@ import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockProperties;
 import io.github.redlock.internal.aop.key.LockKeyRoot;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +62,12 @@ class AheadOfTimeTests {
 		}
 		generation.writeGeneratedContent();
 		return generation.getRuntimeHints();
+	}
+
+	@Test
+	void registersHintForBindingNodeFromAddress() throws Exception {
+		assertThat(RuntimeHintsPredicates.reflection()
+			.onMethodInvocation(RedlockProperties.Node.class.getMethod("of", String.class))).accepts(hints());
 	}
 
 	@Test
