@@ -24,11 +24,6 @@ import org.springframework.web.bind.annotation.RestControllerAdvice;
 class DemoExceptionHandler {
 
 	@ExceptionHandler
-	ProblemDetail handleDisallowedHost(LocalHostInterceptor.DisallowedHostException ex) {
-		return ProblemDetail.forStatusAndDetail(HttpStatus.FORBIDDEN, String.valueOf(ex.getMessage()));
-	}
-
-	@ExceptionHandler
 	ProblemDetail handleConflict(DemoConflictException ex) {
 		return ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT, String.valueOf(ex.getMessage()));
 	}

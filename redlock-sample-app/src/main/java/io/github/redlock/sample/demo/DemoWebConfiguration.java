@@ -14,7 +14,7 @@ import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /**
- * Checks the host of requests to the demo endpoints and sets a Content Security Policy.
+ * Sets the Content Security Policy of the demo page.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnDemo
@@ -25,7 +25,6 @@ class DemoWebConfiguration implements WebMvcConfigurer {
 
 	@Override
 	public void addInterceptors(InterceptorRegistry registry) {
-		registry.addInterceptor(new LocalHostInterceptor()).addPathPatterns("/demo/**");
 		registry.addInterceptor(new HandlerInterceptor() {
 
 			@Override

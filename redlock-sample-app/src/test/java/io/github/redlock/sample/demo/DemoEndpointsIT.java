@@ -5,13 +5,18 @@
 
 package io.github.redlock.sample.demo;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 
 import io.github.redlock.sample.RedisProcess;
 import org.junit.jupiter.api.AfterAll;
@@ -20,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -106,6 +112,25 @@ class DemoEndpointsIT {
 		HttpResponse<String> allowed = post(shops.first(), "locks?seconds=1", "Origin",
 				origin.substring(0, origin.length() - 1), "Sec-Fetch-Site", "same-origin");
 		assertThat(allowed.statusCode()).isEqualTo(202);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "/", "/shows", "/actuator/redlock", "/demo/stream" })
+	void acceptsOnlyLocalHostNames(String path) throws IOException {
+		assertThat(statusLine("shop.example", path)).contains("403");
+		for (String host : List.of("localhost", "127.0.0.1", "[::1]")) {
+			assertThat(statusLine(host, path)).contains("200");
+		}
+	}
+
+	/** The JDK's HTTP client does not let a request set its host header. */
+	private static String statusLine(String host, String path) throws IOException {
+		try (Socket socket = new Socket("127.0.0.1", URI.create(ShopInstances.address(shops.first())).getPort())) {
+			socket.getOutputStream()
+				.write(("GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+			return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII))
+				.readLine();
+		}
 	}
 
 	@Test
