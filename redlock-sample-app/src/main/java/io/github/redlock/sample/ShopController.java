@@ -33,6 +33,8 @@ class ShopController {
 
 	private static final int RUSH_THREADS = 16;
 
+	private static final int MAX_BUYERS = 1000;
+
 	private final TicketService tickets;
 
 	private final SeatTransferService transfers;
@@ -66,6 +68,10 @@ class ShopController {
 	@PostMapping("/shows/{show}/rush")
 	Map<String, Long> rush(@PathVariable String show, @RequestParam(defaultValue = "300") int buyers)
 			throws InterruptedException, ExecutionException {
+		if (buyers < 1 || buyers > MAX_BUYERS) {
+			throw new IllegalArgumentException(
+					"'buyers' must be between 1 and " + MAX_BUYERS + ", but was '" + buyers + "'.");
+		}
 		ExecutorService executor = Executors.newFixedThreadPool(RUSH_THREADS);
 		try {
 			List<Callable<String>> purchases = IntStream.range(0, buyers)

@@ -80,6 +80,16 @@ class DemoEndpointsIT {
 		assertThat(response.body()).contains(name, value);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "0, 400", "1, 200", "1001, 400" })
+	void limitsBuyersOfRush(int buyers, int status) throws Exception {
+		HttpRequest request = HttpRequest
+			.newBuilder(URI.create(ShopInstances.address(shops.first()) + "shows/concert/rush?buyers=" + buyers))
+			.POST(HttpRequest.BodyPublishers.noBody())
+			.build();
+		assertThat(this.http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode()).isEqualTo(status);
+	}
+
 	@Test
 	void rejectsUnknownOrInapplicableNodeAction() throws Exception {
 		RedisProcess server = shops.servers().get(0);
