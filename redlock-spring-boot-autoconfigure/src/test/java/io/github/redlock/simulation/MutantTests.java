@@ -74,6 +74,11 @@ class MutantTests {
 		return find(Mutants.FAILOVERS, "FailoverSimulation", 0);
 	}
 
+	@TestFactory
+	Stream<DynamicTest> detectsEveryFastPathMutant() {
+		return find(Mutants.FAST_PATHS, "FastPathSimulation", 0);
+	}
+
 	private static Stream<DynamicTest> find(List<Mutant> mutants, String simulation, long firstSeed) {
 		// Use a fixed thread pool, because CompletableFuture starts a new thread for
 		// each task by default on machines with few processors.

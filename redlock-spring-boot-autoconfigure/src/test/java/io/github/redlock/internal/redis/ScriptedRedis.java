@@ -203,6 +203,11 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		this.data.put(key, new Entry(value, this.clock.getAsLong() + ttlMillis));
 	}
 
+	/** Set a key that never expires, as an application would for its own data. */
+	public void setWithoutExpiry(String key, String value) {
+		this.data.put(key, new Entry(value, Long.MAX_VALUE));
+	}
+
 	/** Set a fencing counter directly. */
 	public void setFence(String key, long token) {
 		Entry counter = new Entry(null, Long.MAX_VALUE);

@@ -1,11 +1,12 @@
 -- Copyright 2026 the original author or authors.
 -- SPDX-License-Identifier: Apache-2.0
 
--- Part of the LOCK script (see LockScript.java for all files). It follows owner.lua. It uses:
+-- Part of the LOCK script (see LockScript.java for all files). It follows queue.lua. It uses:
 --   request.lua: keys, firstCounter, resources, permits, waiter, firstToken, lastToken, commands
 --   holders.lua: callIfTypeMatches, readLock, conflicts, isIndexTaken, remainingTtl, hold
 --   queue.lua: dequeue, readQueue, isEligible, enqueue, advanceQueue
 --   owner.lua: ownerOf
+--   uncontended.lua: heldReply
 --
 -- Lock all of the requested resources, or none of them. Retrying a request is safe, because a key that already holds
 -- the caller's lock value is treated as free.
@@ -48,7 +49,7 @@ function commands.ACQUIRE()
 		locks[i], queues[i] = lock, queue
 		if not lock.owned and not isEligible(lock, queue, waiter, permits) then
 			lock.rejected, status, detail = true, 'HELD', math.max(detail or 0, timeUntilRetry(lock, queue))
-			holder = lock.holder and redis.sha1hex(lock.holder) or holder or ''
+			holder = lock.holder or holder
 			local current = lock.holder or (lock.exclusive and callIfTypeMatches('GET', lock.key))
 			owner = current and redis.call('PTTL', lock.key) >= 0 and ownerOf(current) or owner
 		elseif isIndexTaken(lock) then
@@ -81,5 +82,5 @@ function commands.ACQUIRE()
 		end
 		highestTicket = math.max(highestTicket, advanceQueue(locks[i], queues[i]))
 	end
-	return { status, highestTicket, detail, holder, owner }
+	return status == 'HELD' and heldReply(highestTicket, detail, holder, owner) or { status, highestTicket, detail }
 end
