@@ -14,6 +14,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockMessage;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Ticket;
 import io.github.redlock.internal.redis.ScriptedRedis;
@@ -79,7 +80,7 @@ public final class FastPathSimulation implements LongFunction<String> {
 	private static List<Object> send(ScriptedRedis server, LockCommand command, LockRequest request,
 			boolean fastPaths) {
 		List<Object> result = new ArrayList<>();
-		VoteCall call = new VoteCall(new LockKeys(""), command, request, result::add);
+		VoteCall call = new VoteCall(new LockKeys(""), new LockMessage(command, request), result::add);
 		Invocation invocation = Invocation.withSource(call);
 		List<String> arguments = invocation.arguments();
 		if (!fastPaths) {

@@ -8,6 +8,7 @@ package io.github.redlock.support;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockMessage;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
@@ -21,7 +22,7 @@ public final class Votes {
 	/** Send a request and return its vote as a future. */
 	public static CompletableFuture<Vote> ask(LockNode node, LockCommand command, LockRequest request) {
 		CompletableFuture<Vote> vote = new CompletableFuture<>();
-		node.send(command, request, vote::complete);
+		node.send(new LockMessage(command, request), vote::complete);
 		return vote;
 	}
 

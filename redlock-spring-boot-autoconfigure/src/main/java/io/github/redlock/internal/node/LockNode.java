@@ -36,7 +36,7 @@ public interface LockNode extends AutoCloseable {
 	 * this method returns. An exception thrown by the callback must not affect other
 	 * requests
 	 */
-	void send(LockCommand command, LockRequest request, VoteCallback callback);
+	void send(LockMessage message, VoteCallback callback);
 
 	/**
 	 * Indicate that no caller will wait for the response to the next request. The node

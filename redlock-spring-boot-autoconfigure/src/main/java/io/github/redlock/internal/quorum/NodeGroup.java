@@ -17,6 +17,7 @@ import io.github.redlock.internal.concurrent.Nanos;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockMessage;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
@@ -90,7 +91,8 @@ public final class NodeGroup {
 	 * receive votes before this method returns.
 	 */
 	public void sendToAll(VotingRound round) {
-		this.members.forEach((member) -> member.send(round));
+		LockMessage message = round.newMessage();
+		this.members.forEach((member) -> member.send(round, message));
 	}
 
 	/**
@@ -133,7 +135,7 @@ public final class NodeGroup {
 	}
 
 	public void sendTo(int node, VotingRound round) {
-		this.members.get(node).send(round);
+		this.members.get(node).send(round, round.newMessage());
 	}
 
 	/** Return for how long too many nodes for a quorum have been failing, or -1. */

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.Inspectable;
 import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockMessage;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
@@ -76,10 +77,10 @@ final class NodeInspector implements Inspectable {
 	 * lock value. The request cannot release a lock, because no holder has that value.
 	 */
 	private void notifyNextWaiter(String resource) {
-		this.node.send(LockCommand.RELEASE,
-				new LockRequest(List.of(resource), UUID.randomUUID().toString(), Duration.ZERO, LockRequest.NO_TOKEN),
-				(vote) -> {
-				});
+		LockRequest request = new LockRequest(List.of(resource), UUID.randomUUID().toString(), Duration.ZERO,
+				LockRequest.NO_TOKEN);
+		this.node.send(new LockMessage(LockCommand.RELEASE, request), (vote) -> {
+		});
 	}
 
 	/** Run {@code inspect.lua}, using the given function to send the script call. */

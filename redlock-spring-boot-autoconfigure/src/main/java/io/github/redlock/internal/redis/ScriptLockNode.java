@@ -12,9 +12,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockMessage;
 import io.github.redlock.internal.node.LockNode;
-import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.NotificationSource;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.node.VoteCallback;
@@ -58,8 +57,8 @@ public abstract class ScriptLockNode implements LockNode {
 	abstract void send(ScriptCall call);
 
 	@Override
-	public void send(LockCommand command, LockRequest request, VoteCallback callback) {
-		send(new VoteCall(this.keys, command, request, callback));
+	public void send(LockMessage message, VoteCallback callback) {
+		send(new VoteCall(this.keys, message, callback));
 	}
 
 	@Override

@@ -23,8 +23,7 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.node.LockCommand;
-import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.node.LockMessage;
 import io.github.redlock.internal.node.VoteCallback;
 import io.github.redlock.internal.redis.ImmediateLockNode;
 import io.github.redlock.internal.redis.ScriptedRedis;
@@ -55,8 +54,8 @@ class AbandonedLockTests {
 	private final DefaultRedlock redlock = TestClients.builder()
 		.nodes(List.of(new ImmediateLockNode("node", new ScriptedRedis(System::currentTimeMillis)) {
 			@Override
-			public synchronized void send(LockCommand command, LockRequest request, VoteCallback callback) {
-				super.send(command, request, callback);
+			public synchronized void send(LockMessage message, VoteCallback callback) {
+				super.send(message, callback);
 			}
 		}))
 		.ttl(TTL)

@@ -28,6 +28,7 @@ import io.github.redlock.internal.concurrent.CallerContext;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockMessage;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
@@ -410,11 +411,11 @@ class RaceChecks {
 		}
 
 		@Override
-		public void send(LockCommand command, LockRequest request, VoteCallback callback) {
-			String name = switch (command) {
+		public void send(LockMessage message, VoteCallback callback) {
+			String name = switch (message.command()) {
 				case ACQUIRE -> "acquire";
 				case RELEASE, ROLLBACK -> "release";
-				default -> command.name().toLowerCase(Locale.ROOT);
+				default -> message.command().name().toLowerCase(Locale.ROOT);
 			};
 			this.log.add(name);
 			this.pending.add(new PendingRequest(name, callback));

@@ -21,9 +21,8 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.internal.concurrent.TimeSource;
-import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockMessage;
 import io.github.redlock.internal.node.LockNode;
-import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.NotificationSource;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.node.VoteCallback;
@@ -157,8 +156,8 @@ class SplitVoteTests {
 		}
 
 		@Override
-		public void send(LockCommand command, LockRequest request, VoteCallback callback) {
-			travel(() -> this.node.send(command, request, (vote) -> travel(() -> callback.accept(vote))));
+		public void send(LockMessage message, VoteCallback callback) {
+			travel(() -> this.node.send(message, (vote) -> travel(() -> callback.accept(vote))));
 		}
 
 		@Override

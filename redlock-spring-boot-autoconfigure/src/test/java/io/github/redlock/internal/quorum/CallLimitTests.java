@@ -14,9 +14,8 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
-import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockMessage;
 import io.github.redlock.internal.node.LockNode;
-import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.VoteCallback;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
@@ -108,11 +107,11 @@ class CallLimitTests {
 		}
 
 		@Override
-		public void send(LockCommand command, LockRequest request, VoteCallback callback) {
+		public void send(LockMessage message, VoteCallback callback) {
 			VirtualTime time = CallLimitTests.this.cluster.time();
 			long delay = Math.max(this.busyUntil - time.nanoTime(), 0) + Duration.ofMillis(150).toNanos();
 			this.busyUntil = time.nanoTime() + delay;
-			time.schedule(delay, () -> this.target.send(command, request, callback));
+			time.schedule(delay, () -> this.target.send(message, callback));
 		}
 
 		@Override

@@ -17,6 +17,7 @@ import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.event.EventDispatcher;
 import io.github.redlock.internal.lock.LockFixtures;
 import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockMessage;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.node.VoteCallback;
@@ -59,7 +60,7 @@ class ManagedNodeTests {
 	private ManagedNode manageQueue(List<VoteCallback> queued) {
 		return manage(new FakeLockNode("queue", this.time) {
 			@Override
-			public void send(LockCommand command, LockRequest request, VoteCallback callback) {
+			public void send(LockMessage message, VoteCallback callback) {
 				queued.add(callback);
 			}
 		}, this.time);
@@ -69,8 +70,9 @@ class ManagedNodeTests {
 		long now = this.time.nanoTime();
 		LockValue lockValue = this.lockValues.computeIfAbsent(request.value(),
 				(value) -> new LockValue(request, now, 3));
-		managedNode.send(new VotingRound(LockFixtures.quorum(3), command, request, lockValue, now,
-				(round, node, vote) -> onVote.accept(vote)));
+		VotingRound round = new VotingRound(LockFixtures.quorum(3), command, request, lockValue, now,
+				(votes, node, vote) -> onVote.accept(vote));
+		managedNode.send(round, round.newMessage());
 	}
 
 	private static LockRequest request(String resource, String value) {
@@ -418,12 +420,12 @@ class ManagedNodeTests {
 		return new FakeLockNode("node", this.time) {
 
 			@Override
-			public void send(LockCommand command, LockRequest request, VoteCallback callback) {
-				if (command == stubbedCommand) {
+			public void send(LockMessage message, VoteCallback callback) {
+				if (message.command() == stubbedCommand) {
 					callback.accept(response.get());
 				}
 				else {
-					super.send(command, request, callback);
+					super.send(message, callback);
 				}
 			}
 

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockMessage;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.node.VoteCallback;
@@ -120,7 +121,7 @@ class PipelineTests {
 		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, true);
 		LockRequest reader = request("a").downgraded();
 		for (LockCommand command : List.of(LockCommand.ACQUIRE, LockCommand.EXTEND, LockCommand.RELEASE)) {
-			this.pipeline.add(new VoteCall(new LockKeys(""), command, reader, this.votes::add));
+			this.pipeline.add(new VoteCall(new LockKeys(""), new LockMessage(command, reader), this.votes::add));
 			List<Invocation> batch = nextBatch();
 			if (command == LockCommand.ACQUIRE) {
 				answer(batch);
@@ -197,19 +198,20 @@ class PipelineTests {
 
 	@Test
 	void expiredRequestIsNotSent() {
-		this.pipeline.add(new VoteCall(new LockKeys(""), LockCommand.ACQUIRE, request("a"), new VoteCallback() {
+		this.pipeline
+			.add(new VoteCall(new LockKeys(""), new LockMessage(LockCommand.ACQUIRE, request("a")), new VoteCallback() {
 
-			@Override
-			public void accept(Vote vote) {
-				PipelineTests.this.votes.add(vote);
-			}
+				@Override
+				public void accept(Vote vote) {
+					PipelineTests.this.votes.add(vote);
+				}
 
-			@Override
-			public boolean isExpired() {
-				return true;
-			}
+				@Override
+				public boolean isExpired() {
+					return true;
+				}
 
-		}));
+			}));
 		assertThat(nextBatch()).isEmpty();
 		this.outcomes.forEach(Pipeline.Outcome::deliver);
 		assertThat(this.votes).singleElement().extracting("reason").isEqualTo(FailureReason.DOWN);
@@ -230,7 +232,8 @@ class PipelineTests {
 
 	@Test
 	void limitsQueuedCallsAndCallsInFlight() {
-		ScriptCall call = new VoteCall(new LockKeys(""), LockCommand.EXTEND, request("a"), this.votes::add);
+		ScriptCall call = new VoteCall(new LockKeys(""), new LockMessage(LockCommand.EXTEND, request("a")),
+				this.votes::add);
 		IntStream.range(0, Pipeline.MAX_QUEUED).forEach((i) -> this.pipeline.add(call));
 		assertThat(this.pipeline.add(call)).isFalse();
 		while (this.pipeline.canSend()) {
@@ -244,7 +247,7 @@ class PipelineTests {
 	}
 
 	private void add(LockCommand command, String resource) {
-		this.pipeline.add(new VoteCall(new LockKeys(""), command, request(resource), this.votes::add));
+		this.pipeline.add(new VoteCall(new LockKeys(""), new LockMessage(command, request(resource)), this.votes::add));
 	}
 
 	private List<Invocation> nextBatch() {

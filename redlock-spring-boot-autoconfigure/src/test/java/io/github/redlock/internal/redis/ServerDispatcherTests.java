@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockMessage;
 import io.github.redlock.internal.node.LockRequest;
 import io.github.redlock.internal.node.Vote;
 import io.github.redlock.internal.node.VoteCallback;
@@ -275,7 +276,7 @@ class ServerDispatcherTests {
 	private CompletableFuture<Vote> send(LockCommand command) {
 		LockRequest request = new LockRequest(List.of("a"), "v", Duration.ofSeconds(1), 1);
 		CompletableFuture<Vote> vote = new CompletableFuture<>();
-		this.dispatcher.send(new VoteCall(new LockKeys(""), command, request, new VoteCallback() {
+		this.dispatcher.send(new VoteCall(new LockKeys(""), new LockMessage(command, request), new VoteCallback() {
 
 			@Override
 			public void accept(Vote received) {

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 import io.github.redlock.internal.node.LockCommand;
+import io.github.redlock.internal.node.LockMessage;
 import io.github.redlock.internal.node.LockRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,8 +85,8 @@ class LockKeysTests {
 	}
 
 	private static List<String> keys(boolean fenced, String... resources) {
-		VoteCall call = new VoteCall(new LockKeys("p:"), LockCommand.ACQUIRE,
-				new LockRequest(List.of(resources), "v", Duration.ofSeconds(1), fenced ? 1 : LockRequest.NO_TOKEN),
+		VoteCall call = new VoteCall(new LockKeys("p:"), new LockMessage(LockCommand.ACQUIRE,
+				new LockRequest(List.of(resources), "v", Duration.ofSeconds(1), fenced ? 1 : LockRequest.NO_TOKEN)),
 				(vote) -> {
 				});
 		return call.keys();
