@@ -27,6 +27,7 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.args.Rawable;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
@@ -154,11 +155,11 @@ final class JedisDriverConnection extends DriverConnection {
 		for (Invocation invocation : batch) {
 			CommandArguments command = invocation.withSource
 					? new CommandArguments(Protocol.Command.EVAL).add(invocation.script.text())
-					: new CommandArguments(Protocol.Command.EVALSHA).add(invocation.script.sha());
+					: new CommandArguments(Protocol.Command.EVALSHA).add(raw(invocation.script.sha()));
 			List<String> keys = invocation.keys();
 			command.add(keys.size());
-			keys.forEach(command::add);
-			invocation.arguments().forEach(command::add);
+			keys.forEach((key) -> command.add(raw(key)));
+			invocation.arguments().forEach((argument) -> command.add(raw(argument)));
 			socket.sendCommand(command);
 		}
 		if (wait != null) {
@@ -168,6 +169,11 @@ final class JedisDriverConnection extends DriverConnection {
 		// Read zero replies, because Jedis has no public method that only flushes.
 		socket.getMany(0);
 		return () -> read(socket, batch.size(), wait);
+	}
+
+	/** Avoid the copy that Jedis makes of every other kind of argument. */
+	private static Rawable raw(String text) {
+		return () -> LockKeys.bytes(text);
 	}
 
 	private List<?> read(Connection socket, int scripts, @Nullable Wait wait) {
