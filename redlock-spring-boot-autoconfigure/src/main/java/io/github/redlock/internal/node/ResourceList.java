@@ -10,7 +10,7 @@ import java.util.AbstractList;
 import java.util.Collection;
 import java.util.List;
 import java.util.RandomAccess;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 
 /**
  * An immutable list of resource names whose string form is safe for messages. Names often
@@ -37,10 +37,15 @@ public final class ResourceList extends AbstractList<String> implements RandomAc
 	/** Return a name with its control characters escaped, and shortened if it is long. */
 	public static String escape(String name) {
 		String shown = (name.length() > MAX_SHOWN_LENGTH) ? name.substring(0, MAX_SHOWN_LENGTH) + "..." : name;
-		StringBuilder escaped = new StringBuilder();
+		StringBuilder escaped = new StringBuilder(shown.length());
 		for (int i = 0; i < shown.length(); i++) {
 			char ch = shown.charAt(i);
-			escaped.append(isControl(ch) ? "\\" + "u%04x".formatted((int) ch) : String.valueOf(ch));
+			if (isControl(ch)) {
+				escaped.append('\\').append("u%04x".formatted((int) ch));
+			}
+			else {
+				escaped.append(ch);
+			}
 		}
 		return escaped.toString();
 	}
@@ -62,10 +67,12 @@ public final class ResourceList extends AbstractList<String> implements RandomAc
 
 	@Override
 	public String toString() {
-		return stream().limit(MAX_SHOWN_NAMES)
-			.map(ResourceList::escape)
-			.collect(Collectors.joining(", ", "[",
-					(size() > MAX_SHOWN_NAMES) ? " and " + (size() - MAX_SHOWN_NAMES) + " more]" : "]"));
+		StringJoiner text = new StringJoiner(", ", "[",
+				(size() > MAX_SHOWN_NAMES) ? " and " + (size() - MAX_SHOWN_NAMES) + " more]" : "]");
+		for (int i = 0; i < Math.min(size(), MAX_SHOWN_NAMES); i++) {
+			text.add(escape(this.names[i]));
+		}
+		return text.toString();
 	}
 
 }

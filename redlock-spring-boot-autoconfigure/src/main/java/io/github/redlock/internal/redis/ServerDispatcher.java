@@ -280,9 +280,10 @@ final class ServerDispatcher implements Dispatcher {
 		this.pacing.recordBatch(now);
 		this.lastBatchAt = now;
 		this.writing = !batch.isEmpty();
-		boolean needsWait = this.writing
+		Wait required = this.writing ? this.replicas.nextWait() : null;
+		boolean needsWait = required != null
 				&& (this.releases.nanosUntilDue(now) <= 0 || batch.stream().anyMatch(Invocation::requiresReplicas));
-		Wait wait = needsWait ? this.replicas.nextWait() : null;
+		Wait wait = needsWait ? required : null;
 		if (wait != null) {
 			this.waits.incrementAndGet();
 		}

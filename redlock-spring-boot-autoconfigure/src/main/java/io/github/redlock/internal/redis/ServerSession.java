@@ -152,6 +152,9 @@ final class ServerSession {
 	Supplier<List<?>> send(List<Invocation> batch, @Nullable Wait wait) {
 		try {
 			List<Query> queries = queries();
+			if (queries.isEmpty() && wait == null) {
+				return this.connection.send(batch, null);
+			}
 			List<Invocation> all = new ArrayList<>(batch);
 			queries.forEach((query) -> all.add(query.invocation));
 			Supplier<List<?>> sent = this.connection.send(all, wait);
