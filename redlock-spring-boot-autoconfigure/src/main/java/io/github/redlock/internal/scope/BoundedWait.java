@@ -56,11 +56,12 @@ public final class BoundedWait {
 		if (error.getReason() != Reason.HELD) {
 			return error;
 		}
-		return LockNotAcquiredException.of(error.getResources(), error.getReason(), error.getAttempts(),
-				error.getMessage() + ". Inside a transaction, a caller waits for at most one TTL, because transactions"
-						+ " keep their locks and can deadlock. Acquire the locks before the transaction or in a fixed"
-						+ " order, set a wait time, or set releaseAfterTransaction and fenced to false",
-				error.getOwner().orElse(null), error.getCause());
+		return LockNotAcquiredException
+			.of(error.getResources(), error.getReason(), error.getAttempts(), error.getMessage()
+					+ ". Inside a transaction, a caller waits for at most one TTL, because transactions"
+					+ " keep their locks and can deadlock. Acquire the locks before the transaction or in a fixed"
+					+ " order, or set a wait time. Set releaseAfterTransaction and fenced to false only for a lock that"
+					+ " protects no data in the database", error.getOwner().orElse(null), error.getCause());
 	}
 
 }
