@@ -59,7 +59,8 @@ final class CurrentNodeSettings {
 		if (current.database() != last.database() || (current.sslBundle() == null) != (last.sslBundle() == null)
 				|| current.topology().getClass() != last.topology().getClass()) {
 			throw new IllegalStateException("The topology, database index or TLS setting of node " + name
-					+ " has changed; restart the application to apply this change");
+					+ " has changed; restart the application to apply this change. If the database or server differs, stop all"
+					+ " instances first, or a lock can have two holders");
 		}
 		this.known.put(name, current);
 		return current;
@@ -80,7 +81,8 @@ final class CurrentNodeSettings {
 		}
 		else {
 			warn("The nodes in " + this.property + " changed from " + this.names + " to " + names(nodes)
-					+ ". The original nodes remain in use; restart the application to add or remove nodes", null);
+					+ ". The original nodes remain in use; restart the application to add or remove nodes, only one per"
+					+ " rolling update", null);
 		}
 		return nodes.stream().filter((node) -> node.name().equals(last.name())).findFirst().orElse(last);
 	}

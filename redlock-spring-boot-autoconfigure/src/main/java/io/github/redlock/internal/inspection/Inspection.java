@@ -107,7 +107,7 @@ public final class Inspection {
 		long refused = this.failures.values().stream().filter(Vote.InvalidRequestException.class::isInstance).count();
 		throw (confirmed + refused >= this.group.quorum.size)
 				? failure("its Redis key is not a lock",
-						"Delete the key on each node, or change 'redlock.key-prefix' if it contains application data")
+						"Delete the key on each node or, if it contains application data, give the lock another name")
 				: noQuorum(confirmed + refused,
 						"The resource may still be locked, so retry when the nodes are available");
 	}

@@ -51,7 +51,7 @@ public final class LockWarnings {
 		if (markReported(this.blocked, resources)) {
 			logger.warn(
 					"{} cannot be locked, because a Redis key of that name has no expiry. Delete the key on each"
-							+ " node, or change 'redlock.key-prefix' if it contains application data",
+							+ " node or, if it contains application data, give this lock another name",
 					LockRules.format(resources));
 		}
 	}
