@@ -165,7 +165,8 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 				"Set the port in " + property + ".port.");
 		// Do not repeat the value, because a malformed address often contains a password.
 		rejectIf(!HOST.matcher(host).matches(), property + " does not have a valid host name or IP address.",
-				"Use host:port, or a URL such as redis://user:password@host:port. Set other options in their own properties.");
+				"Use host:port, or a URL such as redis://user:password@host:port. In 'host', give only the name, and"
+						+ " use 'port' or 'url' for the rest. Set other options in their own properties.");
 		return RedisUrl.of(host, (node.port() != null) ? node.port() : RedisUrl.DEFAULT_PORT);
 	}
 

@@ -50,7 +50,7 @@ public final class TtlValidator {
 		if (ttl.compareTo(this.shortTtl) < 0 && this.tooShort.size() < MAX_WARNINGS && this.tooShort.add(ttl)) {
 			logger
 				.warn("TTL {}ms is less than {}ms, so a slow node can cause the lock to be lost. Increase the TTL, or set"
-						+ " redlock.command-timeout to at most a third of the TTL. This warning is logged once per TTL.",
+						+ " redlock.command-timeout to at most a sixth of the TTL. This warning is logged once per TTL.",
 						ttl.toMillis(), this.shortTtl.toMillis());
 		}
 	}

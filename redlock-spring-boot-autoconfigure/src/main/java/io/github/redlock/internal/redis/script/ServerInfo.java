@@ -74,11 +74,13 @@ public record ServerInfo(Map<String, String> fields) {
 		List<String> warnings = new ArrayList<>();
 		if (evictsKeys()) {
 			warnings.add("maxmemory-policy " + evictionPolicy()
-					+ " with a memory limit can evict held locks (use noeviction)");
+					+ " with a memory limit can evict held locks (use noeviction and keep spare memory or, if a"
+					+ " cache relies on eviction, use a separate server)");
 		}
 		if (!quarantined && lacksAof()) {
 			warnings.add("a restart loses held locks because AOF persistence is disabled (set appendonly yes and"
-					+ " appendfsync always, or redlock.restart-quarantine)");
+					+ " appendfsync always, first with CONFIG SET because a restart would discard existing data, or set"
+					+ " redlock.restart-quarantine)");
 		}
 		else if (!quarantined && repliesBeforeFsync()) {
 			warnings.add("with I/O threads, this version can reply before writing to the AOF, so a crash can lose held"
