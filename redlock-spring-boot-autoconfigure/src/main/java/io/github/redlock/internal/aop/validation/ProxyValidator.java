@@ -145,7 +145,9 @@ public final class ProxyValidator implements BeanPostProcessor {
 						"the method is " + Modifier.toString(modifier)
 								+ ", so no proxy can intercept it and it would run without the lock",
 						"Remove the " + Modifier.toString(modifier) + " modifier"
-								+ ((modifier == Modifier.FINAL) ? KOTLIN : "") + ", or remove the annotation");
+								+ ((modifier == Modifier.FINAL) ? KOTLIN
+										: " and move the method to another bean than its callers")
+								+ ", or remove the annotation");
 			}
 		}
 		Class<?> declaring = method.getDeclaringClass();

@@ -54,15 +54,16 @@ final class ScheduleChecks {
 		if (holdAtLeast.isZero() && locks.stream().noneMatch((lock) -> lock.description().scheduled())) {
 			logger
 				.warn("{} combines @Scheduled with a plain @DistributedLock, so each instance can run the task in turn."
-						+ " Use @ScheduledLock to run it on only one instance at each scheduled time", task);
+						+ " Use @ScheduledLock with a name of its own to run it on only one instance at each scheduled time."
+						+ " Keep @DistributedLock too if other code uses that lock", task);
 		}
 		ScheduleIntervals.shortest(schedules, this.placeholders)
 			.filter((period) -> holdAtLeast.compareTo(period) >= 0 && !holdAtLeast.isZero())
-			.ifPresent((period) -> logger.warn(
-					"{} is scheduled every {}, but holdAtLeast = {} keeps it locked for longer,"
-							+ " so executions are skipped on all instances. {}",
-					task, LockRules.format(period), LockRules.format(holdAtLeast),
-					ScheduleIntervals.holdAdvice(period)));
+			.ifPresent((period) -> logger
+				.warn("{} is scheduled every {}, but holdAtLeast = {} keeps it locked for longer,"
+						+ " so executions are skipped on all instances. Ignore this warning if that is intended. {}",
+						task, LockRules.format(period), LockRules.format(holdAtLeast),
+						ScheduleIntervals.holdAdvice(period)));
 	}
 
 	boolean foundScheduledLock() {

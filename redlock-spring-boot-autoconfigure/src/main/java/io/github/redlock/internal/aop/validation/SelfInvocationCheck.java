@@ -79,8 +79,8 @@ final class SelfInvocationCheck {
 		}
 		mistakes
 			.forEach((mistake) -> logger.warn("{} on the same object. Self-invocation bypasses the proxy, so no lock is"
-					+ " acquired. Move the locked method to another bean, or call it through an injected reference to this bean",
-					mistake));
+					+ " acquired. Move the locked method to another bean, or call it through a reference to this bean that is"
+					+ " injected with @Lazy", mistake));
 	}
 
 	private Set<String> run() {
