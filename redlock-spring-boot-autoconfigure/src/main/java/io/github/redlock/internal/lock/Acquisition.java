@@ -68,7 +68,7 @@ import org.slf4j.Logger;
  * Every attempt uses a new lock value. Otherwise, the delayed rollback of a failed
  * attempt could delete the key that a later attempt has set. All requests are sent while
  * holding this object's monitor, so a rollback is never sent before the attempt that it
- * undoes. See {@code docs/design/architecture.md} for the order of the monitors.
+ * undoes. See the Javadoc of this package for the order of the monitors.
  */
 final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 

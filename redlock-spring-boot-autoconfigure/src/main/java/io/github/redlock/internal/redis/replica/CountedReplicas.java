@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  * The former master cannot grant locks in the meantime, which gives the node's address
  * time to change.
  * <p>
- * This class implements the following table, which {@code docs/design/protocol.md}
- * explains. In the state <em>complete</em>, all counted replicas are present, which is
- * also true if there are none. Otherwise, the state is <em>missing</em>.
+ * This class implements the following table. A replica is <em>present</em> if it has
+ * loaded the data, responds, and is not far behind. In the state <em>complete</em>, all
+ * counted replicas are present, which is also true if there are none. Otherwise, the
+ * state is <em>missing</em>.
  *
  * <pre>
  * Rule  State     Event                                Action
@@ -42,6 +43,10 @@ import org.jspecify.annotations.Nullable;
  * 7     any       rule 6 applies soon after rule 5     undo rule 5 first
  * </pre>
  *
+ * Rule 4 assumes that after a failover, the address would lead to the new master by then.
+ * Rules 6 and 7 keep waiting for the former replicas, because the server may be the
+ * former master, which has restarted or to which the address has led back.
+ * <p>
  * All times are in nanoseconds. Not thread-safe.
  */
 final class CountedReplicas {
