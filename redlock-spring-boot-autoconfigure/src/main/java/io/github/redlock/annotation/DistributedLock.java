@@ -33,6 +33,24 @@ import org.springframework.core.annotation.AliasFor;
  * All string attributes support <code>${...}</code> placeholders. An invalid declaration
  * fails application startup.
  *
+ * <h2>Transactions</h2>
+ * <p>
+ * The lock surrounds the transaction of the same method, so it is released after the
+ * commit or rollback. Call the method outside any transaction and read the data inside
+ * it, because the lock cannot protect an earlier read. If the lock is known to be lost
+ * before a commit, the transaction is rolled back, unless {@link #onLost()} is
+ * {@link LockLossPolicy#LOG LOG}. The same applies to transactions that begin inside the
+ * method. See {@link io.github.redlock.LockLostException#isRolledBack()} before you
+ * retry, and {@link #releaseAfterTransaction()} for a transaction that the caller
+ * started.
+ *
+ * <h2>Self-invocation</h2>
+ * <p>
+ * As with {@code @Transactional}, self-invocation bypasses the proxy, so no lock is
+ * acquired. Most such calls cause a warning at startup, and
+ * {@link io.github.redlock.CurrentLock#assertLocked(String...)} detects the rest.
+ * Annotating a private, static or final method fails startup.
+ *
  * <h2>Failures</h2>
  * <p>
  * If the lock cannot be acquired, the method does not run and a
@@ -99,22 +117,6 @@ import org.springframework.core.annotation.AliasFor;
  * such a method directly makes a blocking call that locks the same resource, that call
  * throws an {@code IllegalStateException}.
  *
- * <h2>Transactions</h2>
- * <p>
- * The lock surrounds the transaction of the same method, so it is released after the
- * commit or rollback. If the lock is known to be lost before a commit, the transaction is
- * rolled back, unless {@link #onLost()} is {@link LockLossPolicy#LOG LOG}. The same
- * applies to transactions that begin inside the method. See
- * {@link io.github.redlock.LockLostException#isRolledBack()} before you retry, and
- * {@link #releaseAfterTransaction()} for a transaction that the caller started.
- *
- * <h2>Proxies</h2>
- * <p>
- * As with {@code @Transactional}, self-invocation bypasses the proxy, so no lock is
- * acquired. Most such calls cause a warning at startup, and
- * {@link io.github.redlock.CurrentLock#assertLocked(String...)} detects the rest.
- * Annotating a private, static or final method fails startup.
- *
  * @since 1.0.0
  */
 @Documented
@@ -175,8 +177,10 @@ public @interface DistributedLock {
 	String name() default "";
 
 	/**
-	 * The lock's TTL in {@link #timeUnit()}. The TTL limits how long the resource stays
-	 * locked if the holder crashes. Must be positive. Defaults to {@code redlock.ttl}.
+	 * The lock's time to live (TTL) in milliseconds, unless {@link #timeUnit()} is set.
+	 * Defaults to {@code redlock.ttl}, which is 30 seconds. The TTL limits how long the
+	 * resource stays locked if the holder crashes. It need not cover the method, because
+	 * the lock is renewed. Must be positive.
 	 * @return the TTL
 	 */
 	long ttl() default UNSET;
@@ -189,9 +193,11 @@ public @interface DistributedLock {
 	String ttlString() default "";
 
 	/**
-	 * The maximum time to wait for the lock, in {@link #timeUnit()}. If zero, the caller
-	 * does not wait for another holder. Defaults to {@code redlock.wait-time}. If that
-	 * property is not set either, the {@code redlock.retry.*} properties limit the wait.
+	 * The maximum time to wait for the lock, in milliseconds unless {@link #timeUnit()}
+	 * is set. By default, a caller waits for less than a second, as the
+	 * {@code redlock.retry.*} properties define, unless {@code redlock.wait-time} is set.
+	 * If zero, the caller does not wait for another holder, but still waits for Redis to
+	 * respond.
 	 * @return the wait time
 	 */
 	long waitTime() default UNSET;
