@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @SpringJUnitConfig
 @AutoConfigureRedlock
 @TestPropertySource(properties = "redlock.fencing.jdbc.enabled=true")
-class GettingStartedTests {
+class ProductionTutorialTests {
 
 	@Test
 	void sellsInFencedTransaction(@Autowired StockController controller, @Autowired JdbcTemplate jdbc) {
