@@ -98,7 +98,7 @@ abstract class MySqlUpsertContract {
 				.stream()
 				.filter((call) -> call.getMethod().getName().equals("prepareStatement"))
 				.count();
-			assertThat(FencingTable.read(this.connection, this.key)).isEqualTo(row);
+			assertThat(this.table.read(this.connection, null, this.key)).isEqualTo(row);
 			return row;
 		});
 	}
