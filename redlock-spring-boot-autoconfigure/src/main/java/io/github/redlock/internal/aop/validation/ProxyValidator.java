@@ -146,7 +146,7 @@ public final class ProxyValidator implements BeanPostProcessor {
 								+ ", so no proxy can intercept it and it would run without the lock",
 						"Remove the " + Modifier.toString(modifier) + " modifier"
 								+ ((modifier == Modifier.FINAL) ? KOTLIN
-										: " and move the method to another bean than its callers")
+										: " and move the method to a different bean from its callers")
 								+ ", or remove the annotation");
 			}
 		}
