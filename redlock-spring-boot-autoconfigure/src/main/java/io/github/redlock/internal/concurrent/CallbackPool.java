@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs user code, which may block, on a limited number of threads. A task is never
- * rejected or dropped, even if the process cannot start another thread. Thread-safe.
+ * rejected or dropped, even if the process cannot start another thread, because the lock
+ * of an unfinished asynchronous call would be renewed forever. Thread-safe.
  * <p>
  * If no thread is idle, a task waits briefly before a new thread is started. Otherwise, a
  * burst of short tasks would start hundreds of threads. At the limit, tasks wait in a

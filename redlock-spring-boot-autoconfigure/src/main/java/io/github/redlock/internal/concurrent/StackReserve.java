@@ -9,9 +9,9 @@ package io.github.redlock.internal.concurrent;
  * Checks that the calling thread has enough stack space before an operation starts.
  * <p>
  * Callers modify state that is shared with other threads, so a stack overflow in the
- * middle of an operation could break other callers. The check recurses to a fixed depth
- * first, so that a caller with too little stack space gets its {@link StackOverflowError}
- * before any state has changed.
+ * middle of an operation could break other callers, or leave a lock that is renewed
+ * forever. The check recurses to a fixed depth first, so that a caller with too little
+ * stack space gets its {@link StackOverflowError} before any state has changed.
  */
 public final class StackReserve {
 

@@ -108,7 +108,8 @@ public interface LockNode extends AutoCloseable {
 	/**
 	 * Return a number that changes whenever the node connects to a server that may lack
 	 * the keys of earlier votes. This is any other server than before, except for a
-	 * promoted replica that has acknowledged those votes.
+	 * promoted replica that has acknowledged those votes. Without this number, a repeated
+	 * release that finds no key would hide a loss caused by a restart.
 	 */
 	default int generation() {
 		return 0;

@@ -37,8 +37,10 @@ import io.github.redlock.internal.quorum.ManagedNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scheduled times that one client has reserved. The nodes decide which instance gets
- * a time, and this class decides which calls of that instance may use it:
+ * The scheduled times that one client has reserved. A lock alone is not enough, because
+ * an instance whose scheduler fires after its release would repeat the run. The nodes
+ * decide which instance gets a time, and this class decides which calls of that instance
+ * may use it:
  * <ul>
  * <li>Each task may use it in one execution. Two tasks that share a resource therefore
  * both run, and only their lock keeps them apart.</li>

@@ -53,7 +53,11 @@ final class CountedReplicas {
 
 	static final long GRACE_NANOS = Duration.ofSeconds(5).toNanos();
 
-	/** Sentinel demotes a former master about eleven seconds after a planned failover. */
+	/**
+	 * Sentinel demotes a former master about eleven seconds after a planned failover. A
+	 * proxy can route to it until then, so the normal grace period would allow a second
+	 * holder.
+	 */
 	static final long DEMOTION_NANOS = Duration.ofSeconds(15).toNanos();
 
 	static final long REFRESH_NANOS = Duration.ofSeconds(1).toNanos();
