@@ -204,6 +204,21 @@ scenarios:
     stored: [B1]
     costs: [ENDED_EARLY]
 
+  # Storing the token again at the commit would succeed here, because B has the higher one.
+  - name: rolls back a successor whose ignored deadlock has let the former holder in
+    run: run{pause tx{book}} ; lockedTx{deadlock book pause} ; SILENT
+    databases: [h2, mysql, mariadb]
+    snapshot: false
+    stored: [A1]
+    costs: [LOCK_LOST, ENDED_EARLY]
+
+  - name: rolls back after an ignored deadlock even if the locked call has returned
+    run: tx{run{deadlock book pause}} ; lockedTx{book} ; SILENT
+    databases: [h2, mysql, mariadb]
+    snapshot: false
+    stored: [B1]
+    costs: [ENDED_EARLY]
+
   - name: rolls back if an implicit commit has let a successor in
     run: lockedTx{ddl book pause} ; lockedTx{book} ; SILENT
     databases: [h2, mysql, mariadb]
