@@ -43,6 +43,9 @@ class ExplorerCommand {
 			if (!Guarantee.covers(program, oracle.setup)) {
 				System.out.println("'" + program + "' is outside the guarantee: " + Analysis.of(program));
 			}
+			if (!scenario.isAlone() && !oracle.setup.database().canInterleave(program)) {
+				System.out.println("The schedule of '" + program + "' may not be repeatable on this database");
+			}
 			if (!oracle.isCorrect(program)) {
 				System.out.println("'" + program + "' fails even without locks");
 			}
