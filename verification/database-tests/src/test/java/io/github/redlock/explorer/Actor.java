@@ -73,6 +73,9 @@ final class Actor {
 
 	private int writes;
 
+	/** A failed assertion of the explorer itself, which Spring may have swallowed. */
+	private AssertionError failedAssertion;
+
 	Actor(String name, Instance instance, Program program, Run run) {
 		this.name = name;
 		this.instance = instance;
@@ -93,6 +96,9 @@ final class Actor {
 			for (Held lock : List.copyOf(this.held)) {
 				catching(() -> unlock(lock.step.resource()));
 			}
+			if (this.failedAssertion != null) {
+				throw this.failedAssertion;
+			}
 		}
 		finally {
 			CURRENT.remove();
@@ -108,7 +114,7 @@ final class Actor {
 		for (Step step : block.steps()) {
 			try {
 				if (error == null || step.word() == Word.UNLOCK) {
-					actionOf(step).run();
+					execute(step);
 				}
 			}
 			catch (PlannedFailure ex) {
@@ -117,12 +123,37 @@ final class Actor {
 			catch (RuntimeException ex) {
 				// Record it now, because Spring swallows the exceptions of some
 				// callbacks.
-				this.journal.errors.add(ex);
+				recordError(ex);
 				error = ex;
+			}
+			catch (AssertionError ex) {
+				this.failedAssertion = ex;
+				throw ex;
 			}
 		}
 		if (error != null) {
 			throw error;
+		}
+	}
+
+	/**
+	 * Run a step. If it returns from a transaction of its own, the application may rely
+	 * on its bookings, whatever happens to the rest of the program.
+	 */
+	private void execute(Step step) {
+		boolean commits = !TransactionSynchronizationManager.isActualTransactionActive() || step.word() == Word.NEW
+				|| step.word() == Word.LOCKED_NEW;
+		int start = this.journal.bookingCount();
+		try {
+			actionOf(step).run();
+		}
+		catch (RuntimeException ex) {
+			this.journal.failedSince(start);
+			throw ex;
+		}
+		// An ignored deadlock loses bookings without an error, even without locks.
+		if (commits && !this.program.has(Word.DEADLOCK)) {
+			this.journal.confirmedSince(start);
 		}
 	}
 
@@ -168,12 +199,16 @@ final class Actor {
 			work.run();
 		}
 		catch (RuntimeException ex) {
-			this.journal.errors.add(ex);
-			if (ex instanceof LockLostException loss && loss.isRolledBack()) {
-				latestLock(loss.getResources().get(0))
-					.filter((lock) -> catchThrowable(lock::ensureValid) instanceof LockLostException)
-					.ifPresent(this.journal::rolledBackUnder);
-			}
+			recordError(ex);
+		}
+	}
+
+	private void recordError(RuntimeException error) {
+		this.journal.errors.add(error);
+		if (error instanceof LockLostException loss && loss.isRolledBack()) {
+			latestLock(loss.getResources().get(0))
+				.filter((lock) -> catchThrowable(lock::ensureValid) instanceof LockLostException)
+				.ifPresent(this.journal::rolledBackUnder);
 		}
 	}
 

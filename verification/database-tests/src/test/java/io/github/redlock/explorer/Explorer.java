@@ -69,9 +69,10 @@ final class Explorer {
 		}
 		System.out.printf("%s: no fault in %d runs of %d programs (%d more fail even without locks)%n",
 				this.oracle.setup, this.oracle.runs() - before, correct, programs.size() - correct);
-		// If the explorer itself were broken, it would otherwise skip everything and
-		// pass.
-		assertThat(correct).as("programs that work without locks").isGreaterThanOrEqualTo(programs.size() / 2);
+		// A broken explorer could skip most programs and pass. Normally, it skips up to
+		// 6%.
+		assertThat(programs.size() - correct).as("programs that fail without locks")
+			.isLessThanOrEqualTo(Math.max(programs.size() / 8, 5));
 	}
 
 	private void explore(Program program, int schedules) {

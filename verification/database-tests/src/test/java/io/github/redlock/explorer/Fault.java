@@ -11,7 +11,10 @@ enum Fault {
 	/** Neither of two stored bookings of a resource has seen the other. */
 	LOST_UPDATE,
 
-	/** A program has ended without an error, but has not stored exactly its bookings. */
+	/**
+	 * A transaction has returned normally without storing its booking, or a program
+	 * without errors has not stored exactly its bookings.
+	 */
 	CONFIRMED_BUT_NOT_STORED,
 
 	/** A booking is stored although {@code isRolledBack()} has returned {@code true}. */

@@ -119,7 +119,8 @@ final class Instance implements AutoCloseable {
 	/** Wait until Redis has confirmed each asynchronous release. */
 	void awaitReleases() {
 		if (locks().stream().anyMatch(Instance::isBeingReleased)) {
-			await().pollInSameThread()
+			await().atMost(Scheduler.RUN_TIMEOUT)
+				.pollInSameThread()
 				.pollInterval(Duration.ofMillis(1))
 				.until(() -> locks().stream().noneMatch(Instance::isBeingReleased));
 		}

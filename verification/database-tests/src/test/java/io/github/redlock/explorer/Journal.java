@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
 
@@ -24,11 +25,17 @@ final class Journal {
 	 */
 	final Set<RuntimeException> errors = new LinkedHashSet<>();
 
+	/** The bookings whose transaction has returned normally. */
+	final Set<String> confirmed = new HashSet<>();
+
 	/** The bookings that a {@link LockLostException} has declared safe to repeat. */
 	final Set<String> reportedAsRolledBack = new HashSet<>();
 
 	/** The bookings whose commit was sent although a lock was known to be lost. */
 	final Set<String> committedAfterKnownLoss = new HashSet<>();
+
+	/** The bookings that were made in a step that has thrown an exception. */
+	private final Set<String> failed = new HashSet<>();
 
 	private final List<Entry> bookings = new ArrayList<>();
 
@@ -44,6 +51,22 @@ final class Journal {
 		Entry booking = new Entry(name, connection, locks);
 		this.bookings.add(booking);
 		this.uncommitted.add(booking);
+	}
+
+	int bookingCount() {
+		return this.bookings.size();
+	}
+
+	void failedSince(int bookingCount) {
+		namesSince(bookingCount).forEach(this.failed::add);
+	}
+
+	void confirmedSince(int bookingCount) {
+		namesSince(bookingCount).filter((name) -> !this.failed.contains(name)).forEach(this.confirmed::add);
+	}
+
+	private Stream<String> namesSince(int bookingCount) {
+		return this.bookings.stream().skip(bookingCount).map(Entry::name);
 	}
 
 	void knownToBeLost(LockHandle lock) {

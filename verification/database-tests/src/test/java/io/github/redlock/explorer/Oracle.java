@@ -7,6 +7,7 @@ package io.github.redlock.explorer;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 
 import io.github.redlock.explorer.Run.Event;
 import io.github.redlock.support.DatabaseServer;
@@ -22,6 +23,9 @@ final class Oracle implements AutoCloseable {
 	/** The request that follows each run, to reveal state that remains on the thread. */
 	private static final Scenario NEXT_REQUEST = Scenario.parse("lockedTx{}");
 
+	/** The same request on both threads, which follows a run with a rival. */
+	private static final Scenario NEXT_REQUESTS = Scenario.parse("lockedTx{} ; lockedTx{} ; NONE");
+
 	private static final int CACHED_REFERENCES = 100;
 
 	final Setup setup;
@@ -31,8 +35,8 @@ final class Oracle implements AutoCloseable {
 	private final ConcurrentLruCache<Program, Run> references = new ConcurrentLruCache<>(CACHED_REFERENCES,
 			this::runWithoutLocks);
 
-	/** The course of {@link #NEXT_REQUEST} on a thread that has not been used before. */
-	private final String cleanRequest;
+	/** The course of each next request on threads that have not been used before. */
+	private final Map<Scenario, String> cleanRequests;
 
 	private World world;
 
@@ -42,7 +46,8 @@ final class Oracle implements AutoCloseable {
 		this.setup = setup;
 		this.database = database;
 		this.world = new World(setup, database);
-		this.cleanRequest = runNextRequest();
+		this.cleanRequests = Map.of(NEXT_REQUEST, execute(NEXT_REQUEST, true).describe(), NEXT_REQUESTS,
+				execute(NEXT_REQUESTS, true).describe());
 	}
 
 	/**
@@ -57,7 +62,7 @@ final class Oracle implements AutoCloseable {
 
 	Verdict judge(Scenario scenario) {
 		this.runs++;
-		Run run = new Run(this.world, scenario, true).execute();
+		Run run = execute(scenario, true);
 		Verdict verdict = new Verdict(run);
 		checkLeftovers(verdict);
 		checkSafety(run, verdict);
@@ -76,6 +81,7 @@ final class Oracle implements AutoCloseable {
 		for (Actor actor : run.actors()) {
 			List<String> stored = run.storedBy(actor);
 			Journal journal = actor.journal;
+			verdict.addIf(!stored.containsAll(journal.confirmed), Fault.CONFIRMED_BUT_NOT_STORED);
 			verdict.addIf(journal.errors.isEmpty() && !stored.equals(expectedBookings(actor)),
 					Fault.CONFIRMED_BUT_NOT_STORED);
 			verdict.addIf(!Collections.disjoint(stored, journal.reportedAsRolledBack), Fault.STORED_DESPITE_ROLLBACK);
@@ -111,7 +117,9 @@ final class Oracle implements AutoCloseable {
 	private void checkLeftovers(Verdict verdict) {
 		verdict.addIf(this.world.hasLock(), Fault.LOCK_LEFT);
 		verdict.addIf(this.world.usesConnection(), Fault.CONNECTION_LEFT);
-		verdict.addIf(verdict.faults().isEmpty() && !runNextRequest().equals(this.cleanRequest),
+		Scenario next = verdict.run().scenario.isAlone() ? NEXT_REQUEST : NEXT_REQUESTS;
+		verdict.addIf(
+				verdict.faults().isEmpty() && !execute(next, true).describe().equals(this.cleanRequests.get(next)),
 				Fault.THREAD_STATE_LEFT);
 		if (!verdict.faults().isEmpty()) {
 			replaceWorld();
@@ -124,12 +132,19 @@ final class Oracle implements AutoCloseable {
 		this.world = new World(this.setup, this.database);
 	}
 
-	private String runNextRequest() {
-		return new Run(this.world, NEXT_REQUEST, true).execute().describe();
+	private Run execute(Scenario scenario, boolean usesLocks) {
+		try {
+			return new Run(this.world, scenario, usesLocks).execute();
+		}
+		catch (RuntimeException ex) {
+			// A stuck actor still occupies its thread, and would block all later runs.
+			replaceWorld();
+			throw ex;
+		}
 	}
 
 	private Run runWithoutLocks(Program program) {
-		Run run = new Run(this.world, Scenario.alone(program), false).execute();
+		Run run = execute(Scenario.alone(program), false);
 		if (this.world.usesConnection()) {
 			// An incorrect program can make Spring itself leak a connection.
 			replaceWorld();

@@ -44,7 +44,7 @@ final class Scheduler {
 	private static final long POLL_MILLIS = 2;
 
 	/** Fails the test if an actor is stuck for a reason that the scheduler cannot see. */
-	private static final Duration RUN_TIMEOUT = Duration.ofMinutes(1);
+	static final Duration RUN_TIMEOUT = Duration.ofMinutes(1);
 
 	private final Run run;
 
@@ -78,8 +78,7 @@ final class Scheduler {
 			}
 			catch (InterruptedException ex) {
 				// The interrupt was only meant to end a deadlock. The actor must go on,
-				// so
-				// that it rolls back and unlocks.
+				// so that it rolls back and unlocks.
 			}
 		}
 		String number = (actor == this.run.own) ? String.valueOf(++this.movesOfProgram) : "";
