@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
+import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.LogCapture;
@@ -537,6 +538,25 @@ class JpaIT {
 				item().sold++;
 			}));
 			assertThat(sold()).isZero();
+		}
+
+		@Test
+		void doesNotAddFlushUnderFencedHandle() {
+			try (ConfigurableApplicationContext other = run(
+					application().web(WebApplicationType.NONE).properties(FENCED));
+					LockHandle lock = other.getBean(Redlock.class).acquire("item")) {
+				this.admin.execute("DELETE FROM redlock_fence");
+				Statistics statistics = other.getBean(EntityManagerFactory.class)
+					.unwrap(SessionFactory.class)
+					.getStatistics();
+				statistics.setStatisticsEnabled(true);
+				other.getBean(Stock.class).transaction(() -> {
+					lock.fenceTransaction();
+					other.getBean(EntityManager.class).find(Item.class, 1L).sold++;
+				});
+				assertThat(statistics.getFlushCount()).isOne();
+			}
+			assertThat(sold()).isOne();
 		}
 
 		@Test
