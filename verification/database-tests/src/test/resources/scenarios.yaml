@@ -2,7 +2,7 @@
 #
 #   run        The scenario
 #   databases  The databases on which it runs (default: all)
-#   snapshot   true to run it only at REPEATABLE READ, false only at READ COMMITTED (default: both)
+#   snapshot   true to run it only with +snapshot, false only at READ COMMITTED (default: both)
 #   stored     The rows that must be stored afterward, such as A2 for the second write of A (default: none)
 #   costs      The errors and waits that must occur, from the enum Cost (default: none)
 #   faults     The faults that must occur, from the enum Fault (default: none)

@@ -129,6 +129,7 @@ class MinimumHoldTests {
 		instance(RetriedJobs.class).run((context) -> assertThat(LogCapture.during(() -> {
 			RetriedJobs jobs = context.getBean(RetriedJobs.class);
 			jobs.held(CurrentLock::assertLocked);
+			// The hold of the first call skips this one.
 			jobs.held(MinimumHoldTests::failJob);
 			assertThatIllegalStateException().isThrownBy(jobs::withoutHold);
 			assertThatExceptionOfType(LockContentionException.class).isThrownBy(jobs::withoutSkipping);

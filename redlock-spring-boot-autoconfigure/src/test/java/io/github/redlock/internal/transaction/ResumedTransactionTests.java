@@ -140,6 +140,10 @@ class ResumedTransactionTests {
 		assertThat(bookings()).containsExactly("helper");
 	}
 
+	/**
+	 * This form is not refused, although writing protected data in it breaks rule 1 of
+	 * the guarantee.
+	 */
 	@Test
 	void commitsIfProgrammaticTransactionBeginsAfterLock() {
 		this.lock.lock();
