@@ -22,17 +22,20 @@ final class Guarantee {
 
 	static boolean covers(Program program, Setup setup) {
 		Set<Trait> traits = Analysis.of(program);
-		return traits.contains(Trait.BOOKS) && !traits.contains(Trait.INVALID) && !isException(traits, setup);
+		return traits.contains(Trait.BOOKS) && !traits.contains(Trait.INVALID) && EXCEPTIONS.stream()
+			.noneMatch((exception) -> traits.contains(exception) && applies(exception, setup));
 	}
 
 	/**
 	 * Rule 1 applies at every isolation level. At {@code READ COMMITTED}, however, no
 	 * schedule of the explorer is known to need it, so such programs are checked too.
 	 */
-	private static boolean isException(Set<Trait> traits, Setup setup) {
-		return (traits.contains(Trait.SECOND_TRANSACTION) && setup.hasSnapshots())
-				|| (traits.contains(Trait.DDL_IN_LOCKED_TRANSACTION) && setup.database().commitsOnDdl())
-				|| traits.contains(Trait.LOCK_OUTLIVES_NESTED_ROLLBACK);
+	private static boolean applies(Trait exception, Setup setup) {
+		return switch (exception) {
+			case SECOND_TRANSACTION -> setup.hasSnapshots();
+			case DDL_IN_LOCKED_TRANSACTION -> setup.database().commitsOnDdl();
+			default -> true;
+		};
 	}
 
 }
