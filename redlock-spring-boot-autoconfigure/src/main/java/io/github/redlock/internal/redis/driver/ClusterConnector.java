@@ -83,8 +83,8 @@ public final class ClusterConnector {
 			catch (RuntimeException ex) {
 				Address seed = seeds(settings).filter(otherClusters::containsKey).findFirst().orElseThrow(() -> ex);
 				logger.warn("Redis node {} now uses a different cluster at {}, because no known server responds."
-						+ " Unless the cluster was rebuilt, locks can have two holders; correct the address and restart",
-						node(), seed);
+						+ " Unless the cluster was rebuilt, locks can have two holders; stop all instances, correct the"
+						+ " address, and then start them again", node(), seed);
 				return parse(Objects.requireNonNull(otherClusters.get(seed)), seed);
 			}
 		});

@@ -47,7 +47,8 @@ public final class FactorySource extends ConnectionSource {
 				&& (jedis.isRedisSentinelAware() || jedis.isRedisClusterAware())
 				&& JedisFactories.customizesClient(jedis)) {
 			logger.warn("Locks ignore customizeClient() on a Jedis connection factory for Sentinel or Redis Cluster."
-					+ " If it sets addresses, a database, credentials or TLS, configure the node with these settings in redlock.nodes");
+					+ " If it sets addresses, a database, credentials or TLS, configure the node with these settings in redlock.nodes."
+					+ " If that changes the database or server, stop all instances first, or a lock can have two holders");
 		}
 		return new FactorySource(factory, false);
 	}

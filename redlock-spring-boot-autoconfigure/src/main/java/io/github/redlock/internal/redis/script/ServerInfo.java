@@ -75,7 +75,7 @@ public record ServerInfo(Map<String, String> fields) {
 		if (evictsKeys()) {
 			warnings.add("maxmemory-policy " + evictionPolicy()
 					+ " with a memory limit can evict held locks (use noeviction and keep spare memory or, if a"
-					+ " cache relies on eviction, use a separate server)");
+					+ " cache relies on eviction, stop all instances and move the locks to a separate server)");
 		}
 		if (!quarantined && lacksAof()) {
 			warnings.add("a restart loses held locks because AOF persistence is disabled (set appendonly yes and"
