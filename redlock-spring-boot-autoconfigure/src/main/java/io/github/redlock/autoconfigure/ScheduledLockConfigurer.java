@@ -65,7 +65,8 @@ final class ScheduledLockConfigurer implements SchedulingConfigurer, Application
 		}
 		TaskScheduler target = registrar.getScheduler();
 		if (isDecoratedByShedLock(target)) {
-			this.validator.requireHoldAtLeast("ShedLock decorates the scheduler", "Remove the LockableTaskScheduler");
+			this.validator.requireHoldAtLeast("ShedLock decorates the scheduler",
+					"Remove the LockableTaskScheduler if no other job relies on it for its lock");
 			return;
 		}
 		this.registrar = registrar;

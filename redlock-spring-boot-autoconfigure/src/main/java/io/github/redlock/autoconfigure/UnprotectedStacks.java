@@ -45,7 +45,8 @@ final class UnprotectedStacks {
 		if (!beans.isEmpty()) {
 			logger.warn("The beans {} use @DSTransactional, which is not a Spring-managed transaction. A lock that is"
 					+ " acquired inside it is released before the commit, so updates can be lost, and it is never fenced."
-					+ " Use @Transactional with @DS, or acquire the lock before the transaction begins", beans);
+					+ " Acquire the lock before the transaction begins. If the transaction uses only one data source,"
+					+ " you can also replace @DSTransactional with @Transactional and @DS", beans);
 		}
 	}
 

@@ -127,8 +127,9 @@ public final class NodeErrors {
 	static Vote.Failed toVote(Throwable error) {
 		if (matches(error, CROSS_SLOT)) {
 			return new Vote.Failed(FailureReason.REJECTED, new Vote.InvalidRequestException(
-					"the keys are not in the same Redis Cluster slot; lock each resource with a separate annotation or call,"
-							+ " or put all locks into one slot with a common hash tag, as in redlock.key-prefix={redlock}:"
+					"the keys are not in the same Redis Cluster slot; lock each resource with a separate annotation on the"
+							+ " same method or with separate calls in sorted order, or put all locks into one slot with a"
+							+ " common hash tag, as in redlock.key-prefix={redlock}:"
 							+ " (do not change the prefix in a rolling update)",
 					error));
 		}
