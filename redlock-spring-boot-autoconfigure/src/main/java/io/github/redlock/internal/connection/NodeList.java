@@ -97,8 +97,9 @@ public final class NodeList {
 		if (quarantine && nodes.stream().anyMatch(NodeConnection::isCluster)) {
 			logger
 				.warn("redlock.restart-quarantine does not apply to the Redis Cluster in {}: its primaries grant locks"
-						+ " as soon as they start. Enable persistence with 'appendfsync always', and then remove the quarantine"
-						+ " unless other nodes need it.", this.property);
+						+ " as soon as they start. Set appendonly yes and appendfsync always, first with CONFIG SET and then in"
+						+ " the configuration file. Then remove the quarantine unless other nodes need it.",
+						this.property);
 		}
 	}
 

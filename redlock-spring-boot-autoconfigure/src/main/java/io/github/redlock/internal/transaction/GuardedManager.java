@@ -25,7 +25,7 @@ record GuardedManager(String description, @Nullable ManagedDatabase database, Wa
 	 */
 	static final GuardedManager UNKNOWN = new GuardedManager(
 			"an unknown transaction manager (one that is not a bean, or whose transaction has already completed;"
-					+ " use REQUIRES_NEW in an after-commit listener)",
+					+ " in an after-commit listener, put REQUIRES_NEW on the locked method)",
 			null, Warnings.WITHOUT_CONTEXT);
 
 }

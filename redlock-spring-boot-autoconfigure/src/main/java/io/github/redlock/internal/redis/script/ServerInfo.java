@@ -79,8 +79,8 @@ public record ServerInfo(Map<String, String> fields) {
 		}
 		if (!quarantined && lacksAof()) {
 			warnings.add("a restart loses held locks because AOF persistence is disabled (set appendonly yes and"
-					+ " appendfsync always, first with CONFIG SET because a restart would discard existing data, or set"
-					+ " redlock.restart-quarantine)");
+					+ " appendfsync always, first with CONFIG SET because a restart would discard existing data, and then in"
+					+ " the configuration file, or set redlock.restart-quarantine)");
 		}
 		else if (!quarantined && repliesBeforeFsync()) {
 			warnings.add("with I/O threads, this version can reply before writing to the AOF, so a crash can lose held"
@@ -88,7 +88,8 @@ public record ServerInfo(Map<String, String> fields) {
 		}
 		if (get("run_id").isEmpty()) {
 			warnings.add("INFO is denied or reports no run_id, so a server that is listed twice cannot be detected"
-					+ " (verify that all nodes are different servers, and set wait-for-replicas if they have replicas)");
+					+ " (grant +info or, if that does not help, verify that all nodes are different servers, and"
+					+ " set wait-for-replicas if they have replicas)");
 		}
 		return List.copyOf(warnings);
 	}
