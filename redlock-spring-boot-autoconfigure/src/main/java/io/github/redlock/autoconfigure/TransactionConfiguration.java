@@ -224,7 +224,10 @@ final class TransactionConfiguration {
 			SystemTimeSource time = new SystemTimeSource();
 			// A test slice such as @WebMvcTest has no transactions to fence.
 			if (inMemory.getIfAvailable() == null || managers.stream().findAny().isPresent()) {
-				new FencingTableCleanup(table.getObject(), fencing.jdbc().retention(), time).start();
+				// Open the table first, which explains a missing JDBC starter. Without
+				// that starter, the cleanup class cannot even be loaded.
+				FencingTable opened = table.getObject();
+				new FencingTableCleanup(opened, fencing.jdbc().retention(), time).start();
 			}
 			return time::close;
 		}

@@ -18,9 +18,11 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 /**
  * Tests the in-memory test support and the failure analysis for invalid configuration.
@@ -49,6 +51,14 @@ class ContextTests {
 		assertThatException().isThrownBy(() -> new SpringApplicationBuilder(ShopApplication.class)
 			.run("--redlock.nodes=localhost:1", "--redlock.wait-tiem=5s", "--server.port=0"));
 		assertThat(output).contains("APPLICATION FAILED TO START").contains("redlock.wait-tiem");
+	}
+
+	@Test
+	void fencingTableNamesMissingJdbcStarter(CapturedOutput output) {
+		assumeFalse(ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate", null));
+		assertThatException().isThrownBy(() -> new SpringApplicationBuilder(ShopApplication.class)
+			.run("--redlock.nodes=localhost:1", "--redlock.fencing.jdbc.enabled=true", "--server.port=0"));
+		assertThat(output).contains("Add spring-boot-starter-jdbc");
 	}
 
 }
