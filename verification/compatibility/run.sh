@@ -80,6 +80,13 @@ JAVA_HOME=$build_java ../../mvnw "${maven[@]:1}" -q -f ../.. install -DskipTests
 	echo "| --- | --- | --- | --- | --- | --- | --- | --- |"
 } | tee "$table"
 
+# These checks do not depend on timing, so they use the processors while the other rows wait for their servers.
+declare -A side_effects
+for boot in "${boots[0]}" "$newest"; do
+	[[ "$boot side-effects" =~ $filter ]] || continue
+	nice -n 19 side-effects/run.sh "$boot" "${maven[@]}" &
+	side_effects[$boot]=$!
+done
 for boot in "${boots[@]}"; do
 	run "$build_java" "$boot" bare ""
 	for home in "${homes[@]}"; do
@@ -93,10 +100,10 @@ for kind in full nodes; do
 	done
 done
 for boot in "${boots[0]}" "$newest"; do
-	[[ "$boot side-effects" =~ $filter ]] || continue
+	[[ -n ${side_effects[$boot]:-} ]] || continue
 	matched=1
 	result=passed
-	side-effects/run.sh "$boot" "${maven[@]}" || { result=FAILED failed=1; }
+	wait "${side_effects[$boot]}" || { result=FAILED failed=1; }
 	echo "| $boot | | | | | | side effects | $result |" | tee -a "$table"
 done
 if (( !matched )); then
