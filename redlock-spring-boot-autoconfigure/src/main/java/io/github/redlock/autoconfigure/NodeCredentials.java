@@ -51,8 +51,8 @@ final class NodeCredentials {
 			throw new RedlockConfigurationException(
 					"redlock.credentials." + name + " must match exactly one of the named nodes " + nodes
 							+ ", but it matches " + (candidates.isEmpty() ? "none" : candidates) + ".",
-					"Use the exact name of a node. To name a node, set a property such as redlock.nodes[0].name=" + name
-							+ ".");
+					"Use the exact name of a node. To name a node, give it its own entry, with properties such as"
+							+ " redlock.nodes[0].host and redlock.nodes[0].name=" + name + ".");
 		}
 	}
 

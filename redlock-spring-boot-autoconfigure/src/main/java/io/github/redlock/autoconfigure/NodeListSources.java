@@ -14,6 +14,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.util.StringUtils;
@@ -41,7 +42,7 @@ final class NodeListSources {
 	/**
 	 * Check the node list with the given property name.
 	 * @throws RedlockConfigurationException if indexed properties in an overriding
-	 * property source replace a longer node list
+	 * property source replace a longer node list, or if a plain address hides them
 	 */
 	static void check(Environment environment, String property) {
 		ConfigurationPropertyName list = ConfigurationPropertyName.adapt(property, '.');
@@ -54,6 +55,7 @@ final class NodeListSources {
 					? StringUtils.commaDelimitedListToStringArray(String.valueOf(commaSeparated.getValue())).length
 					: countEntries(source, list);
 			if (firstSize == 0 && size > 0) {
+				checkPlainAddresses(environment, source, list);
 				if (commaSeparated != null || !OVERRIDE_SOURCES.contains(name)) {
 					return;
 				}
@@ -70,6 +72,35 @@ final class NodeListSources {
 								+ " environment variable REDLOCK_CREDENTIALS_FIRST_PASSWORD.");
 			}
 		}
+	}
+
+	/**
+	 * Spring Boot silently ignores the settings of an entry if the list or the entry is a
+	 * plain address. The node would then use the wrong database, or connect without TLS.
+	 */
+	private static void checkPlainAddresses(Environment environment, ConfigurationPropertySource source,
+			ConfigurationPropertyName list) {
+		if (!(source instanceof IterableConfigurationPropertySource names)) {
+			return;
+		}
+		for (ConfigurationPropertyName name : names.filter(list::isAncestorOf)) {
+			ConfigurationPropertyName entry = name.chop(list.getNumberOfElements() + 1);
+			ConfigurationPropertyName plain = hasValue(environment, source, list) ? list : entry;
+			if (hasValue(environment, source, plain) && UnknownProperties.isSettingOfNode(name, entry)
+					&& hasValue(environment, source, name)) {
+				throw new RedlockConfigurationException(
+						name + " would be ignored, because " + plain + " is a plain address.",
+						"Move each address into its entry: a URL to " + entry + ".url, and any other address to "
+								+ entry + ".host and port.");
+			}
+		}
+	}
+
+	private static boolean hasValue(Environment environment, ConfigurationPropertySource source,
+			ConfigurationPropertyName name) {
+		ConfigurationProperty property = source.getConfigurationProperty(name);
+		return property != null
+				&& StringUtils.hasText(environment.resolvePlaceholders(String.valueOf(property.getValue())));
 	}
 
 	private static int countEntries(ConfigurationPropertySource source, ConfigurationPropertyName list) {

@@ -119,6 +119,12 @@ final class UnknownProperties {
 		}
 	}
 
+	/** Return whether a name is a known setting below the given entry of a node list. */
+	static boolean isSettingOfNode(ConfigurationPropertyName name, ConfigurationPropertyName entry) {
+		String path = name.subName(entry.getNumberOfElements()).toString().replaceAll("[.-]|\\[\\d+]", "");
+		return entry.isLastElementIndexed() && isSetting(RedlockProperties.Node.class, path);
+	}
+
 	/** Return whether a path without separators leads to a value of the given type. */
 	private static boolean isSetting(Class<?> type, String path) {
 		if (!type.isRecord()) {

@@ -147,6 +147,43 @@ class NodeConfigurationTests {
 				"redlock.nodes lists 3 nodes in application.yml but only 1 in systemEnvironment");
 	}
 
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			redlock.nodes    | a     | redlock.nodes[0].database    | 3
+			redlock.nodes    | a,b,c | redlock.nodes[2].ssl.enabled | true
+			redlock.nodes    | a,b   | redlock.nodes[2].host        | c
+			redlock.nodes[0] | a     | redlock.nodes[0].password    | secret
+			""")
+	void rejectsSettingThatPlainAddressWouldHide(String plain, String address, String setting, String value) {
+		assertRejected(with(Map.of(plain, address, setting, value), Map.of()),
+				setting + " would be ignored, because " + plain + " is a plain address");
+	}
+
+	@Test
+	void rejectsEnvironmentVariableThatPlainAddressWouldHide() {
+		assertRejected(with(Map.of(), Map.of("REDLOCK_NODES", "a", "REDLOCK_NODES_0_DATABASE", "3")),
+				"redlock.nodes[0].database would be ignored");
+	}
+
+	@Test
+	void acceptsEmptyAndUnrelatedVariablesAlongsidePlainAddresses() {
+		with(THREE_NODES,
+				Map.of("REDLOCK_NODES", "a", "REDLOCK_NODES_0_PASSWORD", "", "REDLOCK_NODES_0_EXTERNAL_SERVICE_HOST",
+						"10.0.0.1", "REDLOCK_NODES_SERVICE_HOST", "10.0.0.2"))
+			.run((context) -> assertThat(context).hasNotFailed());
+		with(Map.of("redlock.nodes", "a", "redlock.nodes[0].password", "${REDIS_PASSWORD:}"), Map.of())
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@Test
+	void acceptsPlainAddressesAlongsideOtherEntries() {
+		with(Map.of("redlock.nodes[0]", "a", "redlock.nodes[1].host", "b", "redlock.nodes[1].database", "3",
+				"redlock.nodes[2]", "c"), Map.of())
+			.run((context) -> assertThat(context.getBean(RedlockConnectionDetails.class).getNodes())
+				.extracting(Node::host, Node::database)
+				.containsExactly(tuple("a", 0), tuple("b", 3), tuple("c", 0)));
+	}
+
 	@Test
 	void acceptsCommaInPasswordButNotInHost() {
 		this.runner.withPropertyValues("redlock.nodes[0].url=redis://user:a,b@host:1")
