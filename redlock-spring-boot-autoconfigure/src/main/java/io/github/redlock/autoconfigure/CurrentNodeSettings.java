@@ -82,7 +82,8 @@ final class CurrentNodeSettings {
 		else {
 			warn("The nodes in " + this.property + " changed from " + this.names + " to " + names(nodes)
 					+ ". The original nodes remain in use; restart the application to add or remove nodes, only one per"
-					+ " rolling update", null);
+					+ " rolling update, and wait until the locks of the old list have ended before the next update",
+					null);
 		}
 		return nodes.stream().filter((node) -> node.name().equals(last.name())).findFirst().orElse(last);
 	}

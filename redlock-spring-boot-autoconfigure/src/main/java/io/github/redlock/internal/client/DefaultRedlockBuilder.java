@@ -340,7 +340,8 @@ public final class DefaultRedlockBuilder implements Redlock.Builder {
 		redlock.startupConflict().toCompletableFuture().join().ifPresent((conflict) -> {
 			redlock.close();
 			throw new RedlockConfigurationException(conflict + ".",
-					"Correct the node list, and add or remove only one node per rolling update. Give unrelated"
+					"Correct the node list, and add or remove only one node per rolling update. Before the next update, wait"
+							+ " until the locks of the old list have ended (see docs/operations/replacing-a-node.md). Give unrelated"
 							+ " applications different key prefixes (redlock.key-prefix). To change the prefix or several nodes,"
 							+ " stop all instances first. To start anyway and accept two holders of a lock, set"
 							+ " redlock.on-conflicting-nodes=warn or call onConflictingNodes(WARN) on the builder.");

@@ -71,8 +71,9 @@ record ServerCheck(Duration quarantine, ServerIdentities identities, boolean sta
 	private @Nullable Throwable checkUptime(ServerInfo info) {
 		String uptime = info.get("uptime_in_seconds").orElse(null);
 		if (uptime == null) {
-			return new IllegalStateException("the server does not report its uptime; grant the INFO permission,"
-					+ " or set redlock.restart-quarantine to 0");
+			return new IllegalStateException("the server does not report its uptime; grant the INFO permission or,"
+					+ " if the server has appendonly yes, appendfsync always and io-threads 1,"
+					+ " set redlock.restart-quarantine to 0");
 		}
 		long seconds = this.quarantine.plusSeconds(1).minusNanos(1).toSeconds();
 		// Require a strictly greater uptime. Redis computes the uptime from two
@@ -95,7 +96,8 @@ record ServerCheck(Duration quarantine, ServerIdentities identities, boolean sta
 	 */
 	private static @Nullable String checkMode(ServerInfo info) {
 		return switch (info.mode()) {
-			case "cluster" -> "is part of a Redis Cluster; set cluster.nodes instead of host and port";
+			case "cluster" -> "is part of a Redis Cluster; a whole cluster is one node, so list its servers in the"
+					+ " cluster.nodes of a single entry instead of host and port";
 			case "sentinel" -> "is a Sentinel; set sentinel.master and sentinel.nodes instead of host and port";
 			default -> null;
 		};
