@@ -200,8 +200,9 @@ final class RedlockFactory {
 							          port: 6380
 							        - url: rediss://user:password@redis3.example.com:6379
 
-							Alternatively, configure spring.data.redis.* (requires spring-boot-starter-data-redis), or set
-							redlock.mode=in-memory in tests.""");
+							Alternatively, configure spring.data.redis.* (requires spring-boot-starter-data-redis) or, if there
+							are several connections, mark one RedisConnectionFactory as @Primary. In tests, you can set
+							redlock.mode=in-memory.""");
 		}
 		logger.info("redlock.nodes is empty; using the application's Redis connection as the only node");
 		return factory;

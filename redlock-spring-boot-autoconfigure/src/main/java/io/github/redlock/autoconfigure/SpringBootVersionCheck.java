@@ -30,7 +30,8 @@ final class SpringBootVersionCheck implements ApplicationContextInitializer<Conf
 	static void check(String version) {
 		if (UNSUPPORTED.matcher(version).matches()) {
 			throw new RedlockConfigurationException(
-					"Redlock requires Spring Boot 3.5 or later, but this application uses Spring Boot " + version + ".",
+					"Redlock requires Spring Boot 3.5.1 or later, but this application uses Spring Boot " + version
+							+ ".",
 					"Upgrade Spring Boot.");
 		}
 	}

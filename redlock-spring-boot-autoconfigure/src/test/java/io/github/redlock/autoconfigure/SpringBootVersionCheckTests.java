@@ -20,7 +20,7 @@ class SpringBootVersionCheckTests {
 	void refusesOldVersionByName(String version) {
 		assertThatExceptionOfType(RedlockConfigurationException.class)
 			.isThrownBy(() -> SpringBootVersionCheck.check(version))
-			.withMessageContainingAll("3.5 or later", version);
+			.withMessageContainingAll("3.5.1 or later", version);
 	}
 
 	@ParameterizedTest

@@ -56,11 +56,12 @@ public final class ConnectionFailure extends RedisConnectionFailureException {
 		}
 		if (tls) {
 			return new ConnectionFailure("the TLS handshake failed (" + problem
-					+ "); check that the server is running, uses TLS and has a trusted certificate", error);
+					+ "); check that the server is running with TLS, and check the trusted and client certificates in ssl.bundle",
+					error);
 		}
 		return new ConnectionFailure(
 				isTimeout(error) ? "no response in time" : "the connection failed during the handshake (" + problem
-						+ "); if the server requires TLS, use rediss://",
+						+ "); if the server requires TLS, use rediss:// or ssl.enabled=true",
 				error);
 	}
 

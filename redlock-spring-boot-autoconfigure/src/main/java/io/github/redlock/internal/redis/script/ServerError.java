@@ -31,7 +31,9 @@ public enum ServerError {
 
 	LOADING("LOADING", false, "the server is loading its data; wait until it has finished"),
 
-	BUSY("BUSY", false, "the server is blocked by a long-running script; stop the script with SCRIPT KILL"),
+	BUSY("BUSY", false,
+			"the server is blocked by a long-running script; stop the script with SCRIPT KILL"
+					+ " or, if it has already written data, wait until it ends"),
 
 	OOM("OOM", false, "the server is out of memory; free memory or increase maxmemory"),
 

@@ -80,11 +80,11 @@ public record ServerInfo(Map<String, String> fields) {
 		if (!quarantined && lacksAof()) {
 			warnings.add("a restart loses held locks because AOF persistence is disabled (set appendonly yes and"
 					+ " appendfsync always, first with CONFIG SET because a restart would discard existing data, and then in"
-					+ " the configuration file, or set redlock.restart-quarantine)");
+					+ " the configuration file, or set redlock.restart-quarantine unless this is a Redis Cluster)");
 		}
 		else if (!quarantined && repliesBeforeFsync()) {
 			warnings.add("with I/O threads, this version can reply before writing to the AOF, so a crash can lose held"
-					+ " locks (set io-threads 1, or redlock.restart-quarantine)");
+					+ " locks (set io-threads 1 or, except on Redis Cluster, redlock.restart-quarantine)");
 		}
 		if (get("run_id").isEmpty()) {
 			warnings.add("INFO is denied or reports no run_id, so a server that is listed twice cannot be detected"
