@@ -141,10 +141,10 @@ class ShedLockIT extends AbstractMigrationIT {
 	}
 
 	private static LockProvider bothProviders(LockProvider old, LockProvider next) {
-		return (configuration) -> next.lock(configuration).flatMap((first) -> {
+		return (configuration) -> old.lock(configuration).flatMap((first) -> {
 			Optional<SimpleLock> second = Optional.empty();
 			try {
-				second = old.lock(configuration);
+				second = next.lock(configuration);
 			}
 			finally {
 				if (second.isEmpty()) {
@@ -198,6 +198,18 @@ class ShedLockIT extends AbstractMigrationIT {
 		run(old, () -> run(both, () -> ran.add("both overlapped old")));
 		run(both, () -> ran.add("both again"));
 		assertThat(ran).containsExactly("both", "both again");
+	}
+
+	@Test
+	void runThatOldProviderRejectsLeavesNoMinimumHold() {
+		LockConfiguration job = new LockConfiguration(ClockProvider.now(), "rejected-job", Duration.ofMinutes(2),
+				Duration.ofMinutes(1));
+		OldProvider old = new OldProvider();
+		LockProvider both = bothProviders(old, new RedlockLockProvider(instance()));
+		SimpleLock oldInstance = old.lock(job).orElseThrow();
+		assertThat(both.lock(job)).isEmpty();
+		oldInstance.unlock();
+		assertThat(both.lock(job)).hasValueSatisfying(SimpleLock::unlock);
 	}
 
 	/** Run the job on a new thread, because ShedLock is reentrant within a thread. */
