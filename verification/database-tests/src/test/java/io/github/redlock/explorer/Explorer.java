@@ -62,6 +62,7 @@ final class Explorer {
 		int before = this.oracle.runs();
 		int correct = 0;
 		for (Program program : programs) {
+			this.oracle.verifyNoErrorWithoutLocks(program);
 			if (this.oracle.isCorrect(program)) {
 				correct++;
 				explore(program, schedules);

@@ -14,6 +14,8 @@ import io.github.redlock.support.DatabaseServer;
 
 import org.springframework.util.ConcurrentLruCache;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 /**
  * Runs scenarios and judges them. What a program should store is known from its
  * <em>reference run</em>, in which it runs alone and without its locks.
@@ -58,6 +60,20 @@ final class Oracle implements AutoCloseable {
 	boolean isCorrect(Program program) {
 		Run reference = this.references.get(program);
 		return reference.own.journal.errors.isEmpty() && !reference.hasLostUpdate();
+	}
+
+	/**
+	 * Fail if a generated program throws an exception without locks. The library also
+	 * observes such transactions, so skipping the program would hide its fault. Two words
+	 * can fail by themselves: an ignored deadlock aborts a transaction on PostgreSQL, and
+	 * a DDL statement discards its savepoints on MySQL and MariaDB.
+	 */
+	void verifyNoErrorWithoutLocks(Program program) {
+		if (!program.has(Word.DEADLOCK) && !program.has(Word.DDL)) {
+			assertThat(this.references.get(program).own.journal.errors)
+				.as("errors of '%s' without its locks on %s", program, this.setup)
+				.isEmpty();
+		}
 	}
 
 	Verdict judge(Scenario scenario) {
