@@ -63,7 +63,8 @@ public class LockLostException extends RedlockException {
 	 * <p>
 	 * This flag does not cover auto-commit writes, remote calls, or transactions that the
 	 * library does not guard, such as those on other threads. On MySQL, MariaDB and H2,
-	 * it also does not cover writes that a DDL statement has committed implicitly.
+	 * it also does not cover writes that a DDL statement or a stored procedure has
+	 * committed.
 	 * @return {@code true} if the transactional work was rolled back
 	 */
 	public boolean isRolledBack() {

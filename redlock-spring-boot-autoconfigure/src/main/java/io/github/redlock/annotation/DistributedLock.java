@@ -313,8 +313,8 @@ public @interface DistributedLock {
 	 * transaction, and in that transaction reads the data from the database and writes
 	 * it. The token and the data must be committed together, so do not write that data in
 	 * a second transaction ({@code REQUIRES_NEW}) inside the first, and run no DDL
-	 * statement in it on MySQL, MariaDB or H2. The transaction reference lists the
-	 * conditions on the database setup.
+	 * statement or procedure that commits in it on MySQL, MariaDB or H2. The transaction
+	 * reference lists the conditions on the database setup.
 	 * @return {@code true} by default
 	 */
 	boolean fenced() default true;
