@@ -60,7 +60,7 @@ final class ScheduledLockConfigurer implements SchedulingConfigurer, Application
 		}
 		if (isProxiedByShedLock()) {
 			this.validator.requireHoldAtLeast("ShedLock proxies the scheduler",
-					"Remove interceptMode = PROXY_SCHEDULER from @EnableSchedulerLock");
+					"Remove interceptMode = PROXY_SCHEDULER from @EnableSchedulerLock if no @SchedulerLock method is final");
 			return;
 		}
 		TaskScheduler target = registrar.getScheduler();
@@ -100,7 +100,7 @@ final class ScheduledLockConfigurer implements SchedulingConfigurer, Application
 		if (this.registrar != null && (this.scheduler == null
 				|| !(this.scheduler.isObserving() || this.scheduler.equals(this.registrar.getScheduler())))) {
 			this.validator.requireHoldAtLeast("a SchedulingConfigurer has replaced or removed the scheduler",
-					"Let that configurer set a scheduler, and annotate it with @Order(0)");
+					"Let that configurer set a scheduler, and annotate its class with @Order(0)");
 		}
 		// Each child context publishes its own refresh to this listener.
 		this.registrar = null;

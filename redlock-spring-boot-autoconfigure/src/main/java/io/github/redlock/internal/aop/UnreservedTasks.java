@@ -40,8 +40,10 @@ final class UnreservedTasks {
 					// The hold can also come from redlock.locks.
 					&& lock.effectiveOptions().holdAtLeast().isEmpty() && this.reported.add(lock.description())) {
 				logger.warn("{} has no scheduled time to reserve, so each instance can run it in turn. The application"
-						+ " has probably rescheduled the task or replaced its trigger. Set 'holdAtLeast' to 95% of the interval,"
-						+ " unless this run was started manually or by another kind of task", lock.description());
+						+ " has probably rescheduled the task or replaced its trigger. Ignore this warning if the run was"
+						+ " started manually or by another kind of task. For a cron trigger, set 'holdAtLeast' to more than any"
+						+ " instance can lag behind the first, and well below the interval. For a fixed rate or delay, use 95% of"
+						+ " the interval", lock.description());
 			}
 		}
 	}

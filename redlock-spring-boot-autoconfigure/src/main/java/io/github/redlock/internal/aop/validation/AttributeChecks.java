@@ -73,7 +73,7 @@ final class AttributeChecks {
 				.invalid("holdAtLeast", holdAtLeast,
 						"does not exceed the maximum wait time (" + LockRules.format(longestWait)
 								+ "), so a waiting caller could acquire the lock and repeat work that it should skip",
-						"Increase 'holdAtLeast' or decrease 'waitTime'");
+						"Set waitTime = 0, or make 'holdAtLeast' exceed the wait time plus the time by which an instance can lag");
 		}
 	}
 

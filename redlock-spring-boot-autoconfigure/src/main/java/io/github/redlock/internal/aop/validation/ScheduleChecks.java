@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.StringUtils;
 import org.springframework.util.StringValueResolver;
 
 /** Reports a scheduled task that would run more or less often than its schedule says. */
@@ -55,15 +56,27 @@ final class ScheduleChecks {
 			logger
 				.warn("{} combines @Scheduled with a plain @DistributedLock, so each instance can run the task in turn."
 						+ " Use @ScheduledLock with a name of its own to run it on only one instance at each scheduled time."
-						+ " Keep @DistributedLock too if other code uses that lock", task);
+						+ " Keep @DistributedLock too if other code uses that lock, and during the rolling update",
+						task);
 		}
 		ScheduleIntervals.shortest(schedules, this.placeholders)
 			.filter((period) -> holdAtLeast.compareTo(period) >= 0 && !holdAtLeast.isZero())
 			.ifPresent((period) -> logger
 				.warn("{} is scheduled every {}, but holdAtLeast = {} keeps it locked for longer,"
 						+ " so executions are skipped on all instances. Ignore this warning if that is intended. {}",
-						task, LockRules.format(period), LockRules.format(holdAtLeast),
-						ScheduleIntervals.holdAdvice(period)));
+						task, LockRules.format(period), LockRules.format(holdAtLeast), holdAdvice(schedules, period)));
+	}
+
+	/**
+	 * A cron job does not need a hold of nearly its interval. After a late start, such a
+	 * hold would make all instances skip the next run.
+	 */
+	private String holdAdvice(Set<Scheduled> schedules, Duration interval) {
+		return schedules.stream()
+			.allMatch((each) -> StringUtils.hasText(this.placeholders.resolveStringValue(each.cron())))
+					? "Use @ScheduledLock without holdAtLeast, which reserves each scheduled time. If the job needs a hold,"
+							+ " choose more than any instance can lag behind the first, and well below the interval"
+					: ScheduleIntervals.holdAdvice(interval);
 	}
 
 	boolean foundScheduledLock() {

@@ -36,8 +36,10 @@ class ScheduleChecksTests {
 				.run((context) -> assertThat(context).hasNotFailed()));
 		assertThat(warnings).satisfiesExactlyInAnyOrder(
 				(warning) -> assertThat(warning).contains("plain()", "Use @ScheduledLock"),
-				(warning) -> assertThat(warning).contains("cron()", "every 5m", "holdAtLeast = 10m"),
-				(warning) -> assertThat(warning).contains("rate()", "every 1m"),
+				(warning) -> assertThat(warning)
+					.contains("cron()", "every 5m", "holdAtLeast = 10m", "without holdAtLeast")
+					.doesNotContain("95%"),
+				(warning) -> assertThat(warning).contains("rate()", "every 1m", "holdAtLeast = \"57s\""),
 				(warning) -> assertThat(warning).contains("delay()", "every 20s"));
 	}
 
