@@ -118,7 +118,8 @@ final class TransactionConfiguration {
 					logger
 						.warn("The fencing table and spring.jpa.open-in-view are both enabled. A locked method reuses the entities"
 								+ " that its request has already loaded, and the fencing table cannot protect those. Set"
-								+ " spring.jpa.open-in-view=false and load each entity under the lock, or add @Version");
+								+ " spring.jpa.open-in-view=false and load each entity under the lock. Alternatively, add @Version,"
+								+ " with which conflicting calls fail and this warning remains");
 				}
 			};
 		}

@@ -45,8 +45,9 @@ final class UnprotectedStacks {
 		if (!beans.isEmpty()) {
 			logger.warn("The beans {} use @DSTransactional, which is not a Spring-managed transaction. A lock that is"
 					+ " acquired inside it is released before the commit, so updates can be lost, and it is never fenced."
-					+ " Acquire the lock before the transaction begins. If the transaction uses only one data source,"
-					+ " you can also replace @DSTransactional with @Transactional and @DS", beans);
+					+ " Acquire the lock before the transaction begins. This warning then remains. To fence a transaction"
+					+ " that uses only one data source, also replace @DSTransactional with @Transactional and @DS",
+					beans);
 		}
 	}
 
@@ -76,8 +77,8 @@ final class UnprotectedStacks {
 				logger
 					.warn("The fencing table and EclipseLink's shared cache are both enabled in the persistence unit '{}'."
 							+ " A locked transaction can read an outdated entity from that cache and overwrite the update of"
-							+ " another instance. Set the shared cache mode to NONE, or add @Version",
-							info.getPersistenceUnitName());
+							+ " another instance. Set the shared cache mode to NONE. Alternatively, add @Version, with which"
+							+ " conflicting calls fail and this warning remains", info.getPersistenceUnitName());
 			}
 		}
 

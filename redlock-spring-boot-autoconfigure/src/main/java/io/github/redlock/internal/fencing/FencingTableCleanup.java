@@ -63,7 +63,8 @@ public final class FencingTableCleanup {
 		catch (BadSqlGrammarException ex) {
 			logger.warn("Old rows cannot be deleted from the fencing table, because the database rejects SKIP LOCKED."
 					+ " Upgrade the database, or regularly delete the rows whose token, a Unix time in microseconds, is"
-					+ " older than redlock.fencing.jdbc.retention");
+					+ " older than redlock.fencing.jdbc.retention. Select their keys first and delete each row by its key, because"
+					+ " a range delete blocks fenced transactions");
 			return;
 		}
 		catch (RuntimeException ex) {
