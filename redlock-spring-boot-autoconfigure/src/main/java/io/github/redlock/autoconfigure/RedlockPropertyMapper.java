@@ -57,7 +57,9 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 			throw new RedlockConfigurationException(
 					"redlock.restart-quarantine = " + quarantine.toMillis() + "ms is shorter than redlock.ttl = "
 							+ this.properties.ttl().toMillis() + "ms, so a restarted node could grant a lock twice.",
-					"Set redlock.restart-quarantine to at least the longest TTL in use, or to 0 to disable it.");
+					"Reduce redlock.ttl, and let locks be renewed. Alternatively, set redlock.restart-quarantine to at least"
+							+ " the longest TTL in use, but a restarted node then grants no lock for that time. If the servers have"
+							+ " appendonly yes, appendfsync always and io-threads 1, you can set it to 0.");
 		}
 	}
 

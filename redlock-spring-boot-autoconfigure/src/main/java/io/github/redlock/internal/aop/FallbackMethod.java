@@ -63,7 +63,11 @@ record FallbackMethod(Method method, int exceptionIndex, boolean takesArguments)
 							: "has an incompatible signature: " + named.stream().map(MethodDescription::new).toList(),
 					"Declare a method '" + name + "' in " + targetClass.getSimpleName()
 							+ " that has the same parameters, optionally followed by a LockNotAcquiredException,"
-							+ " or only that exception, and returns " + locked.getGenericReturnType().getTypeName()));
+							+ " or only that exception, and returns " + locked.getGenericReturnType().getTypeName()
+							+ (locked.getName().equals(name)
+									? ". If this method is itself the fallback, make it protected to exclude it"
+											+ " from the class-level annotation"
+									: "")));
 	}
 
 	private boolean hasParametersOf(Method locked, Class<?> thrown) {
