@@ -96,7 +96,7 @@ class NonBlockingIT {
 			return CompletableFuture.completedFuture("done");
 		}
 
-		@DistributedLock(key = "a")
+		@DistributedLock(key = "a", waitTime = 10_000)
 		public String blocking() {
 			return "done";
 		}
@@ -123,10 +123,12 @@ class NonBlockingIT {
 
 	/**
 	 * Verifies that BlockHound is active. Without BlockHound, the other tests would pass
-	 * even if a method blocked.
+	 * even if a method blocked. Another client holds the lock, because a caller that
+	 * finds it free does not block if Redis replies before the caller starts to wait.
 	 */
 	@Test
 	void detectsBlockingMethod() {
+		this.servers.holdAll("redlock:a", "other", 60_000);
 		run((bean) -> assertThatThrownBy(() -> onEventLoop(bean::blocking).get(20, TimeUnit.SECONDS))
 			.hasRootCauseInstanceOf(BlockingOperationError.class));
 	}
