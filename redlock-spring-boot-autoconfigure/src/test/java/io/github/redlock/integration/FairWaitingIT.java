@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClientType;
+import redis.clients.jedis.params.ClientKillParams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -175,9 +176,9 @@ class FairWaitingIT extends AbstractQuorumIT {
 		LockHandle held = client().acquire("a", TTL);
 		CompletableFuture<LockHandle> waiting = waitFor(client());
 		try (Jedis jedis = this.servers.server(0).connect()) {
-			jedis.clientKill(new redis.clients.jedis.params.ClientKillParams().type(ClientType.PUBSUB));
+			// Redis removes the subscription before it replies, so a later one is new.
+			assertThat(jedis.clientKill(new ClientKillParams().type(ClientType.PUBSUB))).isOne();
 		}
-		awaitSubscribers(0, 0);
 		awaitSubscribers(0, 1);
 		held.release();
 		assertThat(within(waiting).isValid()).isTrue();

@@ -14,6 +14,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -110,7 +111,8 @@ public final class TcpProxy implements AutoCloseable {
 
 	/** Close all current connections. */
 	public void cut() {
-		this.links.forEach(Link::close);
+		// Use a copy, or the loop could also reach a client's immediate reconnection.
+		List.copyOf(this.links).forEach(Link::close);
 	}
 
 	private static void start(Runnable work) {
