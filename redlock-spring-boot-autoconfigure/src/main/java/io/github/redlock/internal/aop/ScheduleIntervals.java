@@ -53,6 +53,12 @@ public final class ScheduleIntervals {
 			.min(Comparator.naturalOrder());
 	}
 
+	/** Return whether there are schedules, and each has a cron expression. */
+	public static boolean areAllCron(Set<Scheduled> schedules, StringValueResolver placeholders) {
+		return !schedules.isEmpty() && schedules.stream()
+			.allMatch((each) -> StringUtils.hasText(placeholders.resolveStringValue(each.cron())));
+	}
+
 	/**
 	 * Return an instruction with the {@code holdAtLeast} value for the given interval.
 	 */

@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.util.StringUtils;
 import org.springframework.util.StringValueResolver;
 
 /** Reports a scheduled task that would run more or less often than its schedule says. */
@@ -72,11 +71,10 @@ final class ScheduleChecks {
 	 * hold would make all instances skip the next run.
 	 */
 	private String holdAdvice(Set<Scheduled> schedules, Duration interval) {
-		return schedules.stream()
-			.allMatch((each) -> StringUtils.hasText(this.placeholders.resolveStringValue(each.cron())))
-					? "Use @ScheduledLock without holdAtLeast, which reserves each scheduled time. If the job needs a hold,"
-							+ " choose more than any instance can lag behind the first, and well below the interval"
-					: ScheduleIntervals.holdAdvice(interval);
+		return ScheduleIntervals.areAllCron(schedules, this.placeholders)
+				? "Use @ScheduledLock without holdAtLeast, which reserves each scheduled time. If the job needs a hold,"
+						+ " choose more than any instance can lag behind the first, and well below the interval"
+				: ScheduleIntervals.holdAdvice(interval);
 	}
 
 	boolean foundScheduledLock() {
