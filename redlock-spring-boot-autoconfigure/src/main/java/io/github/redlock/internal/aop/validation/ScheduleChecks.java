@@ -38,7 +38,20 @@ final class ScheduleChecks {
 	private @Nullable MethodDescription withoutHold;
 
 	ScheduleChecks(ConfigurableListableBeanFactory beanFactory) {
-		this.placeholders = beanFactory::resolveEmbeddedValue;
+		this.placeholders = (text) -> resolveIfDefined(beanFactory, text);
+	}
+
+	/**
+	 * A warning must not fail the startup. The scheduler reports an undefined property,
+	 * but only if scheduling is enabled.
+	 */
+	private static @Nullable String resolveIfDefined(ConfigurableListableBeanFactory beanFactory, String text) {
+		try {
+			return beanFactory.resolveEmbeddedValue(text);
+		}
+		catch (IllegalArgumentException ex) {
+			return text;
+		}
 	}
 
 	void check(Method method, List<DistributedLockAttributes> locks) {

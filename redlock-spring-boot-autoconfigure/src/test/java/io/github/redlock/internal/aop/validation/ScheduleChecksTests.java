@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.scheduling.annotation.Scheduled;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,6 +33,7 @@ class ScheduleChecksTests {
 				.withConfiguration(
 						AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
 				.withPropertyValues("redlock.mode=in-memory", "period=20s")
+				.withBean(PropertySourcesPlaceholderConfigurer.class)
 				.withBean(Tasks.class)
 				.run((context) -> assertThat(context).hasNotFailed()));
 		assertThat(warnings).satisfiesExactlyInAnyOrder(
@@ -40,7 +42,8 @@ class ScheduleChecksTests {
 					.contains("cron()", "every 5m", "holdAtLeast = 10m", "without holdAtLeast")
 					.doesNotContain("95%"),
 				(warning) -> assertThat(warning).contains("rate()", "every 1m", "holdAtLeast = \"57s\""),
-				(warning) -> assertThat(warning).contains("delay()", "every 20s"));
+				(warning) -> assertThat(warning).contains("delay()", "every 20s"),
+				(warning) -> assertThat(warning).contains("undefined()", "every 1m"));
 	}
 
 	static class Tasks {
@@ -63,6 +66,13 @@ class ScheduleChecksTests {
 		@Scheduled(fixedDelayString = "${period}")
 		@ScheduledLock(name = "delay", holdAtLeast = "1m")
 		public void delay() {
+		}
+
+		/** A profile that does not enable scheduling need not define the property. */
+		@Scheduled(cron = "${undefined}")
+		@Scheduled(fixedRate = 60_000)
+		@ScheduledLock(name = "undefined", holdAtLeast = "2h")
+		public void undefined() {
 		}
 
 		@Scheduled(cron = "-")
