@@ -15,6 +15,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.CompositePropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.util.StringUtils;
@@ -77,10 +78,13 @@ final class NodeListSources {
 	/**
 	 * Spring Boot silently ignores the settings of an entry if the list or the entry is a
 	 * plain address. The node would then use the wrong database, or connect without TLS.
+	 * A composite source is not checked, because the plain address can be in a file that
+	 * overrides the others on purpose.
 	 */
 	private static void checkPlainAddresses(Environment environment, ConfigurationPropertySource source,
 			ConfigurationPropertyName list) {
-		if (!(source instanceof IterableConfigurationPropertySource names)) {
+		if (!(source instanceof IterableConfigurationPropertySource names)
+				|| source.getUnderlyingSource() instanceof CompositePropertySource) {
 			return;
 		}
 		for (ConfigurationPropertyName name : names.filter(list::isAncestorOf)) {

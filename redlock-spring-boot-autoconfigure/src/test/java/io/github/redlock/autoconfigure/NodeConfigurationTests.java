@@ -18,6 +18,7 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.env.CompositePropertySource;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
@@ -182,6 +183,17 @@ class NodeConfigurationTests {
 			.run((context) -> assertThat(context.getBean(RedlockConnectionDetails.class).getNodes())
 				.extracting(Node::host, Node::database)
 				.containsExactly(tuple("a", 0), tuple("b", 3), tuple("c", 0)));
+	}
+
+	@Test
+	void acceptsPlainAddressThatOverridesAnotherFileOfCompositeSource() {
+		CompositePropertySource files = new CompositePropertySource("application");
+		files.addPropertySource(new MapPropertySource("local.properties", Map.of("redlock.nodes", "a")));
+		files.addPropertySource(new MapPropertySource("defaults.properties", THREE_NODES));
+		this.runner.withInitializer((context) -> context.getEnvironment().getPropertySources().addLast(files))
+			.run((context) -> assertThat(context.getBean(RedlockConnectionDetails.class).getNodes())
+				.extracting(Node::host)
+				.containsExactly("a"));
 	}
 
 	@Test
