@@ -55,7 +55,7 @@ final class NodeListSources {
 			int size = (commaSeparated != null)
 					? StringUtils.commaDelimitedListToStringArray(String.valueOf(commaSeparated.getValue())).length
 					: countEntries(source, list);
-			if (firstSize == 0 && size > 0) {
+			if (firstSize == 0 && (size > 0 || commaSeparated != null)) {
 				checkPlainAddresses(environment, source, list);
 				if (commaSeparated != null || !OVERRIDE_SOURCES.contains(name)) {
 					return;
@@ -77,9 +77,9 @@ final class NodeListSources {
 
 	/**
 	 * Spring Boot silently ignores the settings of an entry if the list or the entry is a
-	 * plain address. The node would then use the wrong database, or connect without TLS.
-	 * A composite source is not checked, because the plain address can be in a file that
-	 * overrides the others on purpose.
+	 * plain address, even an empty one. The node would then use the wrong server or
+	 * database, or connect without TLS. A composite source is not checked, because the
+	 * plain address can be in a file that overrides the others on purpose.
 	 */
 	private static void checkPlainAddresses(Environment environment, ConfigurationPropertySource source,
 			ConfigurationPropertyName list) {
@@ -89,13 +89,16 @@ final class NodeListSources {
 		}
 		for (ConfigurationPropertyName name : names.filter(list::isAncestorOf)) {
 			ConfigurationPropertyName entry = name.chop(list.getNumberOfElements() + 1);
-			ConfigurationPropertyName plain = hasValue(environment, source, list) ? list : entry;
-			if (hasValue(environment, source, plain) && UnknownProperties.isSettingOfNode(name, entry)
+			ConfigurationPropertyName plain = (source.getConfigurationProperty(list) != null) ? list : entry;
+			boolean describesNode = name.equals(entry) ? entry.isLastElementIndexed()
+					: UnknownProperties.isSettingOfNode(name, entry);
+			if (describesNode && plain.isAncestorOf(name) && source.getConfigurationProperty(plain) != null
 					&& hasValue(environment, source, name)) {
 				throw new RedlockConfigurationException(
-						name + " would be ignored, because " + plain + " is a plain address.",
-						"Move each address into its entry: a URL to " + entry + ".url, and any other address to "
-								+ entry + ".host and port.");
+						name + " would be ignored, because " + plain + " is a plain address or empty.",
+						"Remove that value, and move each address into its entry: a URL to " + entry
+								+ ".url, and any other address to " + entry
+								+ ".host and port. If that changes the server or database, stop all instances first.");
 			}
 		}
 	}

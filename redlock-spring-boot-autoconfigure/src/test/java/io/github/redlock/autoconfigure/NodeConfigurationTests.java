@@ -150,10 +150,14 @@ class NodeConfigurationTests {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
-			redlock.nodes    | a     | redlock.nodes[0].database    | 3
-			redlock.nodes    | a,b,c | redlock.nodes[2].ssl.enabled | true
-			redlock.nodes    | a,b   | redlock.nodes[2].host        | c
-			redlock.nodes[0] | a     | redlock.nodes[0].password    | secret
+			redlock.nodes    | a         | redlock.nodes[0].database    | 3
+			redlock.nodes    | a,b,c     | redlock.nodes[2].ssl.enabled | true
+			redlock.nodes    | a,b       | redlock.nodes[2].host        | c
+			redlock.nodes    | ''        | redlock.nodes[0].host        | a
+			redlock.nodes    | ${NODES:} | redlock.nodes[0].host        | a
+			redlock.nodes    | ''        | redlock.nodes[0]             | a
+			redlock.nodes    | a         | redlock.nodes[1]             | b
+			redlock.nodes[0] | a         | redlock.nodes[0].password    | secret
 			""")
 	void rejectsSettingThatPlainAddressWouldHide(String plain, String address, String setting, String value) {
 		assertRejected(with(Map.of(plain, address, setting, value), Map.of()),
@@ -173,6 +177,13 @@ class NodeConfigurationTests {
 						"10.0.0.1", "REDLOCK_NODES_SERVICE_HOST", "10.0.0.2"))
 			.run((context) -> assertThat(context).hasNotFailed());
 		with(Map.of("redlock.nodes", "a", "redlock.nodes[0].password", "${REDIS_PASSWORD:}"), Map.of())
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@Test
+	void acceptsEmptyListThatOverridesAnotherSource() {
+		with(Map.of("redlock.nodes", "${NODES:}", "redlock.nodes[0].host", "a"),
+				Map.of("REDLOCK_NODES", "", "REDLOCK_MODE", "in-memory"))
 			.run((context) -> assertThat(context).hasNotFailed());
 	}
 
