@@ -143,8 +143,8 @@ final class UnknownProperties {
 
 	private static String nodeSettingAdvice(ConfigurationPropertyName name, int index) {
 		String setting = name.subName(index).toString();
-		return "Set it for each node, as in " + name.chop(index) + ".nodes[0]." + setting
-				+ (isSetting(RedlockProperties.Credentials.class, setting)
+		return "Set it for each node, in the same property source as its address, as in " + name.chop(index)
+				+ ".nodes[0]." + setting + (isSetting(RedlockProperties.Credentials.class, setting)
 						? ", or as redlock.credentials.<node name>." + setting + "." : ".");
 	}
 
