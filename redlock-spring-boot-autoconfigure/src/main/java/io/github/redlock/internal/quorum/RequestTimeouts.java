@@ -95,6 +95,7 @@ public final class RequestTimeouts {
 	}
 
 	/** Deliver the response or the timeout of a request, whichever comes first. */
+	@SuppressWarnings("ReferenceEquality") // Identifies one entry of the queue.
 	void settle(Request request, Vote vote) {
 		synchronized (this) {
 			if (request.settled) {

@@ -425,6 +425,7 @@ final class ClusterDispatcher implements Dispatcher {
 			}
 		}
 
+		@SuppressWarnings("ReferenceEquality") // An equal error is still a new failure.
 		private void probeIfFailed() {
 			Throwable before = this.error;
 			long now = ClusterDispatcher.this.clock.getAsLong();
