@@ -205,10 +205,13 @@ class PipelinedNodeIT {
 	void eachRequestReceivesItsOwnVoteFromSharedInvocations(Driver driver) {
 		LockNode node = connect(driver);
 		int requests = 20_000;
+		// Only queued requests are merged, and a fast server could keep the queue empty.
+		this.server.freeze();
 		List<CompletableFuture<Vote>> votes = IntStream.range(0, requests)
 			.mapToObj((i) -> Votes.ask(node, (i % 3 == 0) ? LockCommand.ACQUIRE : LockCommand.EXTEND,
 					request("r" + i / 2)))
 			.toList();
+		this.server.thaw();
 		for (int i = 0; i < requests; i++) {
 			boolean held = i % 3 == 0 || i % 6 == 1;
 			assertThat(votes.get(i).join()).isEqualTo(held ? Vote.Granted.INSTANCE : Vote.Missing.INSTANCE);
