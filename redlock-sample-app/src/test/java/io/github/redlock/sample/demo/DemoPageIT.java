@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+import io.github.redlock.Redlock;
 import io.github.redlock.sample.RedisProcess;
 import io.github.redlock.sample.ShowRepository;
 import org.junit.jupiter.api.AfterAll;
@@ -47,6 +48,8 @@ class DemoPageIT {
 
 	private static ShopInstances shops;
 
+	private static TransactionGate gate;
+
 	private static Browser browser;
 
 	private final List<Browser.Page> pages = new ArrayList<>();
@@ -63,6 +66,7 @@ class DemoPageIT {
 			Assumptions.abort(text);
 		}
 		shops = new ShopInstances();
+		gate = new TransactionGate(shops.first(), shops.second());
 		browser = new Browser(executable.get());
 	}
 
@@ -91,6 +95,11 @@ class DemoPageIT {
 		opened.setViewport(DESKTOP, HEIGHT, false);
 		waitFor(opened, "document.readyState === 'complete' && document.body.classList.contains('live')");
 		return opened;
+	}
+
+	@AfterEach
+	void openGate() {
+		gate.open();
 	}
 
 	@AfterEach
@@ -133,6 +142,7 @@ class DemoPageIT {
 
 	@Test
 	void saleWithLockDoesNotOversellWhenNodeFails() {
+		gate.closeAfter(20, SaleScenario.SHOW);
 		this.page.click("#sale-locked");
 		waitFor(this.page, containsText("#result", "Selling with the lock"));
 		waitFor(this.page,
@@ -141,6 +151,7 @@ class DemoPageIT {
 		waitFor(this.page, "document.querySelector(\"" + node(1) + "\").classList.contains('bad')");
 		assertThat(this.page.text(node(1) + " .badge")).contains("Down");
 		assertThat(this.page.text("#result")).as("sale status after the node failure").contains("Selling");
+		gate.open();
 		waitFor(this.page, containsText("#result", "100 of 100 seats sold with no overselling."));
 		assertThat(statistic("Oversold", 1)).isEqualTo("0");
 		assertThat(statistic("Recorded available seats", 1)).isEqualTo("0");
@@ -156,10 +167,12 @@ class DemoPageIT {
 
 	@Test
 	void saleEndsWithWarningWhenQuorumIsLost() {
+		gate.closeAfter(20, SaleScenario.SHOW);
 		this.page.click("#sale-locked");
 		waitFor(this.page, containsText("#result", "Selling with the lock"));
 		server(0).kill();
 		server(1).kill();
+		gate.open();
 		// The buyers' own wait time would end the sale after a minute.
 		await().atMost(TIMEOUT.dividedBy(2))
 			.until(() -> this.page.isTrue(containsText("#result", "purchases failed for lack of a quorum.")));
@@ -191,8 +204,10 @@ class DemoPageIT {
 
 	@Test
 	void fencingScenarioRejectsStaleWrite() {
+		gate.closeAfter(1, FencingScenario.SHOW);
 		this.page.click("#fencing-start");
 		waitFor(this.page, "document.querySelector('#steps li[aria-current]')");
+		gate.open();
 		waitFor(this.page, "document.querySelector('#steps li:last-child').className === 'rejected'");
 		assertThat(this.page.text("#steps li:last-child")).contains("contains a higher token", "1 sold, 49 available");
 		assertThat(this.page.evaluate("document.querySelectorAll('#steps li.done').length").asInt()).isEqualTo(6);
@@ -267,7 +282,7 @@ class DemoPageIT {
 	void showsRenewalAndWaitersOfHeldLock() {
 		String lock = "#locks > li[data-key='order:1']";
 		this.page.evaluate("document.getElementById('hold-resource').value = 'order:1';"
-				+ " document.getElementById('hold-seconds').value = '6'");
+				+ " document.getElementById('hold-seconds').value = '60'");
 		this.page.click("#hold-start");
 		waitFor(this.page, "document.querySelector(\"" + lock + "\")");
 		this.page.click("#hold-start");
@@ -283,7 +298,11 @@ class DemoPageIT {
 				}, 50)""");
 		waitFor(this.page, "window.samples.some((now, index) => index > 0 && now < window.samples[index - 1])");
 		waitFor(this.page, "window.samples.some((now, index) => index > 0 && now > window.samples[index - 1] + 300)");
-		waitFor(this.page, "!document.querySelector(\"" + lock + "\")");
+		// End the holds of both workers.
+		await().atMost(TIMEOUT).until(() -> {
+			shops.first().getBean(Redlock.class).forceRelease("order:1");
+			return this.page.isTrue("!document.querySelector(\"" + lock + "\")");
+		});
 	}
 
 	@Test
@@ -293,7 +312,8 @@ class DemoPageIT {
 		waitFor(other, "document.querySelectorAll('#instances .leader:not([hidden])').length === 1");
 		assertThat(other.evaluate("[...document.querySelectorAll('.node .buttons')].every((each) => each.hidden)")
 			.asBoolean()).as("node actions are hidden on the second instance").isTrue();
-		other.evaluate("document.getElementById('hold-resource').value = 'order:7'");
+		other.evaluate("document.getElementById('hold-resource').value = 'order:7';"
+				+ " document.getElementById('hold-seconds').value = '60'");
 		other.click("#hold-start");
 		for (Browser.Page each : List.of(this.page, other)) {
 			waitFor(each, "document.querySelector(\"#locks > li[data-key='order:7']\")");
@@ -302,10 +322,12 @@ class DemoPageIT {
 		}
 		assertThat(this.page.evaluate("document.querySelector('#instances a').href").asString())
 			.isEqualTo(ShopInstances.address(shops.second()));
+		shops.second().getBean(Redlock.class).forceRelease("order:7");
 	}
 
 	@Test
 	void supportsKeyboardNavigation() {
+		gate.closeAfter(1, FencingScenario.SHOW);
 		List<String> order = new ArrayList<>();
 		for (int i = 0; i < 40 && !order.contains("log"); i++) {
 			this.page.tab();
@@ -424,8 +446,10 @@ class DemoPageIT {
 			waitFor(this.page, isEnabled("#sale-unlocked") + " && document.querySelector('.line.unlocked')");
 		}
 		if (!this.page.isTrue("document.querySelector('.line.locked') && document.querySelector('#result.good')")) {
+			gate.closeAfter(20, SaleScenario.SHOW);
 			this.page.click("#sale-locked");
 			waitFor(this.page, containsText("#result", "Selling with the lock"));
+			gate.open();
 			waitFor(this.page, containsText("#result", "no overselling"));
 		}
 		if (!this.page.isTrue("document.querySelector('#steps li.rejected')")) {
