@@ -18,8 +18,8 @@ jobs:
   build:
     name: Java ${{ matrix.java }}
     runs-on: ubuntu-24.04
-    # .ci/run takes about an hour on two fast cores. Allow for a runner that is half as fast.
-    timeout-minutes: 150
+    # All checks take about 80 minutes on two fast cores. Allow for a runner that is half as fast.
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
@@ -42,37 +42,6 @@ jobs:
             --channel conda-forge micromamba
           sudo ln -s "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin/micromamba
       - if: env.ALL_CHECKS == 'true'
-        run: bash .ci/run
+        run: bash .ci/run --all
       - if: env.ALL_CHECKS != 'true'
         run: ./mvnw -ntp verify
-
-  compatibility:
-    name: Spring Boot ${{ matrix.boot }}
-    if: github.event_name != 'pull_request'
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        boot: ['3.5', '4.0', '4.1', '4.2']
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
-        with:
-          distribution: temurin
-          # The last version becomes the default.
-          java-version: |
-            25
-            17
-          cache: maven
-      - name: Install micromamba
-        run: |
-          "$CONDA/bin/conda" create --quiet --yes --prefix "$RUNNER_TEMP/mamba" --override-channels \
-            --channel conda-forge micromamba
-          sudo ln -s "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin/micromamba
-      - run: scripts/servers.sh
-      - run: JAVA_HOMES="$JAVA_HOME_17_X64 $JAVA_HOME_25_X64" verification/compatibility/run.sh "^$BOOT"
-        env:
-          BOOT: ${{ matrix.boot }}

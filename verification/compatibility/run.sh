@@ -60,7 +60,7 @@ run() {
 		bare) options+=(-Dbare) ;;
 		nodes) options+=(-Pnodes) ;;
 	esac
-	local result=passed
+	local result=passed start=$SECONDS
 	JAVA_HOME=$home "${maven[@]}" "${options[@]}" "$@" test > "$log" 2>&1 || result="FAILED, see $log"
 	[[ $result != passed ]] || is_documented "$versions" || result="FAILED, not listed on the compatibility page"
 	if [[ $result != passed ]]; then
@@ -70,7 +70,7 @@ run() {
 	local count
 	count=$(sed -nE 's/^\[[A-Z]+\] Tests run: ([0-9]+),.*Skipped: ([0-9]+)$/\1 \2/p' "$log" |
 		awk '{ run += $1; skipped += $2 } END { printf "%d%s", run, skipped ? " (" skipped " skipped)" : "" }')
-	echo "| $(cat "$versions" 2> /dev/null || echo "$boot | | | | |") | $kind | $count $result |" | tee -a "$table"
+	echo "| $(cat "$versions" 2> /dev/null || echo "$boot | | | | |") | $kind | $count $result in $((SECONDS - start))s |" | tee -a "$table"
 }
 
 JAVA_HOME=$build_java ../../mvnw "${maven[@]:1}" -q -f ../.. install -DskipTests -pl redlock-spring-boot-starter -am

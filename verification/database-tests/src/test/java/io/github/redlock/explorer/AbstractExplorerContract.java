@@ -29,6 +29,9 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class AbstractExplorerContract {
 
+	/** Skips the large families, which try the same cases in every build. */
+	private static final boolean SMALL_PROGRAMS_ONLY = Boolean.getBoolean("explorer.small");
+
 	private final List<Budget> budgets;
 
 	private final Database database;
@@ -75,6 +78,7 @@ abstract class AbstractExplorerContract {
 		Explorer explorer = new Explorer(oracle, seed);
 		return budget.families()
 			.stream()
+			.filter((family) -> family == Family.SMALLEST || !SMALL_PROGRAMS_ONLY)
 			.map((family) -> dynamicTest(family.name(),
 					() -> explorer.explore(family.programs(generator, seed), family.schedules)));
 	}
