@@ -34,6 +34,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -62,6 +63,8 @@ final class TransactionConfiguration {
 
 	static final String FENCING_TABLE = "redlock.fencing.jdbc.enabled";
 
+	private static final String FENCING_TABLE_BEAN = "distributedLockFencingTable";
+
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	static TransactionGuard distributedLockTransactionGuard(Environment environment,
@@ -70,6 +73,14 @@ final class TransactionConfiguration {
 		Warnings warnings = new Warnings(binder.bind(DETECT_STALE_READS, Boolean.class).orElseGet(() -> true));
 		return new TransactionGuard(warnings, binder.bind(FENCING_TABLE, Boolean.class).orElseGet(() -> false)
 				? SingletonSupplier.of(table::getObject)::obtain : null, HibernateSessions::isFlushedManually);
+	}
+
+	@Bean
+	@Lazy(false)
+	SmartInitializingSingleton distributedLockTransactionManagerCheck(TransactionGuard guard,
+			ConfigurableListableBeanFactory beanFactory) {
+		// A test slice without a transaction manager has not opened the table.
+		return () -> guard.completeStartup(beanFactory, beanFactory.containsSingleton(FENCING_TABLE_BEAN));
 	}
 
 	@Configuration(proxyBeanMethods = false)
@@ -148,7 +159,16 @@ final class TransactionConfiguration {
 			};
 		}
 
+		/**
+		 * Also cover a client that Spring creates before it registers post-processors.
+		 */
 		@Bean
+		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+		static BeanFactoryPostProcessor distributedLockEarlyFencingTablePostProcessor() {
+			return (beanFactory) -> beanFactory.addBeanPostProcessor(distributedLockFencingTablePostProcessor());
+		}
+
+		@Bean(FENCING_TABLE_BEAN)
 		@Lazy
 		@DependsOnDatabaseInitialization
 		FencingTable distributedLockFencingTable(Environment environment,
@@ -189,7 +209,9 @@ final class TransactionConfiguration {
 			if (candidates.isEmpty()) {
 				throw new RedlockConfigurationException(
 						FENCING_TABLE + " is true, but there is no JDBC or JPA transaction manager.",
-						"Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa. The fencing table does not support JTA or R2DBC.");
+						"Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa. If a decorator or a proxy hides the manager,"
+								+ " declare the manager itself as a bean that is not wrapped, and the decorator as @Primary."
+								+ " The fencing table does not support JTA or R2DBC.");
 			}
 			if (candidates.size() > 1) {
 				throw new RedlockConfigurationException(

@@ -15,6 +15,7 @@ import io.github.redlock.internal.concurrent.SystemTimeSource;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.DefaultJpaDialect;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.ResourceTransactionManager;
@@ -72,6 +73,15 @@ public final class ManagedDatabase {
 	}
 
 	/**
+	 * Return whether a JPA manager lacks the vendor's dialect that exposes its
+	 * connection.
+	 */
+	public static boolean hidesConnection(PlatformTransactionManager manager) {
+		return JPA && manager instanceof JpaTransactionManager jpa
+				&& jpa.getJpaDialect().getClass() == DefaultJpaDialect.class;
+	}
+
+	/**
 	 * Return whether two data sources are identical or equal. {@code equals} alone is not
 	 * enough, because a proxy that forwards that method to its target, as JavaMelody's
 	 * does, is not equal to itself.
@@ -86,7 +96,7 @@ public final class ManagedDatabase {
 	}
 
 	/** Return the fencing table, or {@code null} if this database does not have one. */
-	@Nullable FencingTable fencingTable() {
+	public @Nullable FencingTable fencingTable() {
 		FencingTable table = (this.table != null) ? this.table.get() : null;
 		return (table != null && isSame(table.dataSource(), this.dataSource)) ? table : null;
 	}

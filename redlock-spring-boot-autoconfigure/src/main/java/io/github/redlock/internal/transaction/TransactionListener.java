@@ -1,0 +1,192 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import io.github.redlock.internal.fencing.ManagedDatabase;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.ThreadScopes;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.dao.QueryTimeoutException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.jta.JtaTransactionObject;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Reports the transactions of one blocking transaction manager to
+ * {@link GuardedTransaction}. This class is thread-safe.
+ */
+final class TransactionListener implements TransactionExecutionListener {
+
+	/**
+	 * The guards of the transactions that are committing. {@code afterCommit} needs them
+	 * to throw a loss that the release has revealed. The keys are weak, because that
+	 * method is not called if another listener throws an exception first.
+	 */
+	private final Map<TransactionExecution, GuardedTransaction> committing = Collections
+		.synchronizedMap(new WeakHashMap<>());
+
+	private final PlatformTransactionManager owner;
+
+	/** Resolved on first use, because a post-processor can replace the data source. */
+	private final SingletonSupplier<GuardedManager> manager;
+
+	private final Predicate<@Nullable Object> flushedManually;
+
+	/**
+	 * Whether this listener has been moved behind those of other post-processors. It then
+	 * stays ahead of later listeners, whose queries would take the snapshot too early.
+	 */
+	volatile boolean positioned;
+
+	TransactionListener(PlatformTransactionManager owner, Supplier<GuardedManager> manager,
+			Predicate<@Nullable Object> flushedManually) {
+		this.owner = owner;
+		this.manager = SingletonSupplier.of(manager);
+		this.flushedManually = flushedManually;
+	}
+
+	/**
+	 * Return whether this listener, which was found among the listeners of the given
+	 * manager, was created for it. A decorator shows the listeners of its target, but one
+	 * of Spring's own managers can only have copied those of another manager.
+	 */
+	boolean belongsTo(PlatformTransactionManager manager) {
+		return !(manager instanceof AbstractPlatformTransactionManager) || manager.equals(this.owner);
+	}
+
+	/** Return whether a transaction that began now would use the fencing table. */
+	boolean isFencing() {
+		boolean neverSynchronized = this.owner instanceof AbstractPlatformTransactionManager base
+				&& base.getTransactionSynchronization() == AbstractPlatformTransactionManager.SYNCHRONIZATION_NEVER;
+		ManagedDatabase database = this.manager.obtain().database();
+		return !neverSynchronized && !ManagedDatabase.hidesConnection(this.owner) && database != null
+				&& database.fencingTable() != null;
+	}
+
+	@Override
+	public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
+		if (beginFailure == null && isSynchronized(transaction)) {
+			GuardedTransaction guarded = GuardedTransaction.begin(this.manager.obtain());
+			if (transaction instanceof DefaultTransactionStatus status
+					&& status.getTransaction() instanceof JtaTransactionObject) {
+				guarded.flushBeforeCompletion(() -> flushJta(status));
+			}
+			RuntimeException failure = guarded.fencingFailure();
+			if (failure instanceof QueryTimeoutException || failure instanceof ConcurrencyFailureException) {
+				abort((DefaultTransactionStatus) transaction, failure);
+			}
+		}
+	}
+
+	/**
+	 * Roll back a transaction whose wait for a fencing row has ended in a timeout or a
+	 * conflict, and throw that exception. Otherwise, the callback of a
+	 * {@code TransactionTemplate} would still run. It could then block on other rows that
+	 * the former holder has locked, or fail with "current transaction is aborted" on
+	 * PostgreSQL.
+	 * <p>
+	 * The rollback is explicit, because Spring does not roll back if a listener's
+	 * {@code afterBegin} throws an exception. This method does nothing if the transaction
+	 * has suspended an outer one, because the outer transaction would be resumed twice:
+	 * by the rollback and by Spring's error handling. A later check then throws the
+	 * exception.
+	 */
+	private void abort(DefaultTransactionStatus status, RuntimeException failure) {
+		if (status.getSuspendedResources() == null) {
+			try {
+				this.owner.rollback(status);
+			}
+			catch (RuntimeException ex) {
+				failure.addSuppressed(ex);
+			}
+			throw failure;
+		}
+	}
+
+	/**
+	 * Flush the Hibernate sessions of a JTA transaction. Spring can only flush all of
+	 * them together. Nothing is flushed if any session is in manual flush mode, because
+	 * that would write changes that the application does not intend to save.
+	 */
+	private void flushJta(TransactionStatus status) {
+		if (!status.isRollbackOnly() && TransactionSynchronizationManager.getResourceMap()
+			.values()
+			.stream()
+			.noneMatch(this.flushedManually)) {
+			status.flush();
+		}
+	}
+
+	private static boolean isSynchronized(TransactionExecution transaction) {
+		return transaction instanceof DefaultTransactionStatus status && status.isNewSynchronization();
+	}
+
+	@Override
+	public void beforeCommit(TransactionExecution transaction) {
+		if (!transaction.isNewTransaction()) {
+			return;
+		}
+		GuardedTransaction guarded = isSynchronized(transaction) ? GuardedTransaction.find() : null;
+		if (guarded == null) {
+			List<LockScope> scopes = ThreadScopes.get().stack().scopes();
+			if (!transaction.isReadOnly()) {
+				GuardedManager manager = this.manager.obtain();
+				manager.warnings().unfenced(scopes, manager.description());
+			}
+			GuardedTransaction.throwIfPresent(TransactionLocks.recordRollbackIfLost(scopes));
+			TransactionLocks.markCommitted(scopes);
+			ThreadScopes.markCommitted();
+			return;
+		}
+		guarded.startCompletion();
+		if (guarded.needsLastCheck()) {
+			// A lock can be lost during a slow flush, so flush before the last check.
+			// A check of only the fencing rows does not need that additional flush.
+			if (guarded.isLocked() && !transaction.isReadOnly() && !transaction.isRollbackOnly() && flushesOnCommit()) {
+				((TransactionStatus) transaction).flush();
+			}
+			guarded.checkBeforeCommit();
+			this.committing.put(transaction, guarded);
+		}
+	}
+
+	/** Return whether a JPA or Hibernate session delays its writes until the commit. */
+	private boolean flushesOnCommit() {
+		Object sessionFactory = (this.manager.obtain().database() != null)
+				? ManagedDatabase.sessionFactoryOf(this.owner) : null;
+		return sessionFactory != null
+				&& !this.flushedManually.test(TransactionSynchronizationManager.getResource(sessionFactory));
+	}
+
+	@Override
+	public void afterCommit(TransactionExecution transaction, @Nullable Throwable commitFailure) {
+		GuardedTransaction guarded = this.committing.remove(transaction);
+		if (guarded != null && commitFailure == null) {
+			guarded.throwLateLoss();
+		}
+	}
+
+	@Override
+	public void afterRollback(TransactionExecution transaction, @Nullable Throwable rollbackFailure) {
+		this.committing.remove(transaction);
+	}
+
+}

@@ -1,0 +1,295 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction;
+
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.github.redlock.RedlockConfigurationException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.TransactionOperations;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Gives each blocking transaction manager of an application context one
+ * {@link TransactionListener}. A manager without that listener commits unfenced, and no
+ * single callback of Spring shows all managers, so this class looks for them four times:
+ * <ol>
+ * <li>{@link #watch} finds the managers that precede the context's own beans, such as
+ * those of a parent context.</li>
+ * <li>Its post-processor sees each new bean before any other post-processor can wrap it.
+ * It also sees the beans that Spring creates before it registers the ordinary
+ * post-processors, for example for a {@code TransactionManagementConfigurer}.</li>
+ * <li>{@link #postProcessed} moves the listener behind those that other post-processors
+ * have added. They may prepare a transaction for its first statement, as with
+ * {@code SET LOCAL search_path}, so they must run before the token is stored.</li>
+ * <li>{@link #completeStartup} makes up for the third step if a manager has missed it,
+ * and restores a listener that the application has replaced with its own.</li>
+ * </ol>
+ * This class never creates a lazy or scoped bean, whose database may be unavailable. It
+ * is thread-safe, because Spring can create beans in the background.
+ */
+final class TransactionManagers {
+
+	private static final Logger logger = LoggerFactory.getLogger(TransactionManagers.class);
+
+	private final BiFunction<PlatformTransactionManager, String, TransactionListener> listeners;
+
+	/** The managers that were found during the startup, by the name of their bean. */
+	private final Map<String, Found> beans = new ConcurrentSkipListMap<>();
+
+	/**
+	 * The managers of templates and interceptors, by the name of the bean that uses one.
+	 */
+	private final Map<String, Found> used = new ConcurrentSkipListMap<>();
+
+	private volatile boolean started;
+
+	/**
+	 * Create an instance.
+	 * @param listeners creates the listener for a manager and its description
+	 */
+	TransactionManagers(BiFunction<PlatformTransactionManager, String, TransactionListener> listeners) {
+		this.listeners = listeners;
+	}
+
+	/** Listen to the existing managers, and to each later one as soon as it exists. */
+	void watch(ConfigurableBeanFactory beanFactory) {
+		findInSingletons(beanFactory);
+		beanFactory.addBeanPostProcessor(new BeanPostProcessor() {
+
+			@Override
+			public Object postProcessAfterInitialization(Object bean, String beanName) {
+				findIn(bean, beanName);
+				return bean;
+			}
+
+		});
+	}
+
+	private void findInSingletons(ConfigurableBeanFactory beanFactory) {
+		List<ConfigurableBeanFactory> descendants = new ArrayList<>();
+		for (BeanFactory each = beanFactory; each instanceof ConfigurableBeanFactory factory; each = factory
+			.getParentBeanFactory()) {
+			for (String name : factory.getSingletonNames()) {
+				// The names include beans that are still being created.
+				if (factory.containsSingleton(name)) {
+					boolean hidden = descendants.stream().anyMatch((child) -> child.containsLocalBean(name));
+					findIn(factory.getSingleton(name), hidden ? name + " (parent context)" : name);
+				}
+			}
+			descendants.add(factory);
+		}
+	}
+
+	/** Listen to a manager, or to the manager of a template or an interceptor. */
+	void findIn(@Nullable Object bean, String beanName) {
+		if (bean instanceof PlatformTransactionManager) {
+			listenToBean(existingTarget(bean), beanName);
+		}
+		else if (bean instanceof TransactionOperations || bean instanceof TransactionAspectSupport) {
+			Object manager = existingTarget(managerOf(existingTarget(bean)));
+			remember(this.used, beanName, listen(manager, describeManagerOf(beanName)));
+		}
+	}
+
+	private static String describeManagerOf(String beanName) {
+		return "the transaction manager of '" + beanName + "'";
+	}
+
+	private static @Nullable Object managerOf(@Nullable Object bean) {
+		if (bean instanceof TransactionTemplate template) {
+			return read(TransactionTemplate.class, "transactionManager", template,
+					TransactionTemplate::getTransactionManager);
+		}
+		return (bean instanceof TransactionAspectSupport interceptor) ? interceptor.getTransactionManager() : null;
+	}
+
+	/** Return whether a manager was created without its constructor, as a mock is. */
+	private static boolean isMock(Object manager) {
+		return manager instanceof AbstractPlatformTransactionManager base
+				&& read(AbstractPlatformTransactionManager.class, "transactionExecutionListeners", base,
+						AbstractPlatformTransactionManager::getTransactionExecutionListeners) == null;
+	}
+
+	/**
+	 * Read a property from its field, unless Spring has renamed that field. The bean can
+	 * be a mock or a spy, and a call of its getter would fail an application's test that
+	 * uses {@code verifyNoInteractions}.
+	 */
+	private static <T> @Nullable Object read(Class<T> type, String property, T bean,
+			Function<T, @Nullable Object> getter) {
+		Field field = ReflectionUtils.findField(type, property);
+		return (field != null && field.trySetAccessible()) ? ReflectionUtils.getField(field, bean) : getter.apply(bean);
+	}
+
+	/**
+	 * Return the object behind Spring's proxies, or {@code null} for a lazy or scoped
+	 * proxy. Its target is post-processed when it is created.
+	 */
+	private static @Nullable Object existingTarget(@Nullable Object bean) {
+		return (bean instanceof Advised) ? existingTarget(AopProxyUtils.getSingletonTarget(bean)) : bean;
+	}
+
+	/** Handle a bean that the application's post-processors have seen. */
+	void postProcessed(Object bean, String beanName) {
+		if (bean instanceof PlatformTransactionManager && !(bean instanceof ScopedObject)) {
+			Found found = listenToBean(Objects.requireNonNullElse(existingTarget(bean), bean), beanName);
+			if (found != null) {
+				found.moveListenerToEnd();
+			}
+		}
+	}
+
+	private @Nullable Found listenToBean(@Nullable Object bean, String beanName) {
+		String name = withoutScope(beanName);
+		Found found = listen(bean, "the transaction manager '" + name + "'");
+		remember(this.beans, name, found);
+		return found;
+	}
+
+	private static String withoutScope(String beanName) {
+		return ScopedProxyUtils.isScopedTarget(beanName) ? ScopedProxyUtils.getOriginalBeanName(beanName) : beanName;
+	}
+
+	private void remember(Map<String, Found> managers, String beanName, @Nullable Found found) {
+		// A running application can create any number of managers, such as one per
+		// tenant.
+		if (found != null && !this.started) {
+			managers.put(String.valueOf(beanName), found);
+		}
+	}
+
+	/** Add a listener to a manager that accepts one, unless it already has its own. */
+	private @Nullable Found listen(@Nullable Object bean, String description) {
+		if (!(bean instanceof PlatformTransactionManager manager
+				&& bean instanceof ConfigurableTransactionManager configurable) || isMock(manager)) {
+			return null;
+		}
+		for (TransactionExecutionListener each : configurable.getTransactionExecutionListeners()) {
+			if (each instanceof TransactionListener listener && listener.belongsTo(manager)) {
+				return new Found(configurable, listener);
+			}
+		}
+		Found found = new Found(configurable, this.listeners.apply(manager, description));
+		found.appendListener();
+		return found;
+	}
+
+	/**
+	 * Complete the search once all singletons exist.
+	 * @param fencing whether to log the fenced managers, and to fail if there is none
+	 */
+	void completeStartup(ConfigurableListableBeanFactory beanFactory, boolean fencing) {
+		findInSingletons(beanFactory);
+		this.started = true;
+		Stream.concat(this.beans.values().stream(), this.used.values().stream())
+			.filter((found) -> !found.listener.positioned || !found.hasListener())
+			.forEach(Found::moveListenerToEnd);
+		if (fencing) {
+			reportFencing(beanFactory);
+		}
+		this.beans.clear();
+		this.used.clear();
+	}
+
+	/**
+	 * Ask the listeners, because they decide at runtime, and the beans can be wrappers.
+	 */
+	private void reportFencing(ListableBeanFactory beanFactory) {
+		Map<String, Found> managers = new TreeMap<>(this.beans);
+		this.used.forEach((name, found) -> {
+			if (managers.values().stream().noneMatch(found::hasSameManager)) {
+				managers.put(describeManagerOf(name), found);
+			}
+		});
+		List<String> fenced = managers.entrySet()
+			.stream()
+			.filter((entry) -> entry.getValue().isFenced())
+			.map(Map.Entry::getKey)
+			.toList();
+		Set<String> others = new TreeSet<>(managers.keySet());
+		for (String name : BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beanFactory, TransactionManager.class,
+				true, false)) {
+			others.add(withoutScope(name));
+		}
+		fenced.forEach(others::remove);
+		if (fenced.isEmpty()) {
+			throw new RedlockConfigurationException(
+					"The fencing table is enabled, but none of the transaction managers " + others + " can use it.",
+					"Declare Spring's JDBC or JPA transaction manager as a bean, also if you decorate it, and do not set"
+							+ " SYNCHRONIZATION_NEVER. Give a custom entity manager factory a JpaVendorAdapter."
+							+ " If several application contexts share that manager, set"
+							+ " redlock.fencing.jdbc.enabled=true in all of them, including the parent.");
+		}
+		logger.info("Under exclusive locks, the transactions of {} are fenced in the table redlock_fence{}", fenced,
+				others.isEmpty() ? "" : ". The transaction managers " + others + " cannot use that table, or were not"
+						+ " checked because they are lazy, scoped or decorators");
+	}
+
+	/** A manager with its listener. */
+	private record Found(ConfigurableTransactionManager manager, TransactionListener listener) {
+
+		boolean hasSameManager(Found other) {
+			return this.listener.equals(other.listener) || this.manager.equals(other.manager);
+		}
+
+		boolean hasListener() {
+			return this.manager.getTransactionExecutionListeners()
+				.stream()
+				.anyMatch(TransactionListener.class::isInstance);
+		}
+
+		boolean isFenced() {
+			return hasListener() && this.listener.isFencing();
+		}
+
+		void appendListener() {
+			// Copy the listeners, because the existing collection may be unmodifiable.
+			List<TransactionExecutionListener> all = new ArrayList<>(this.manager.getTransactionExecutionListeners());
+			all.removeIf(TransactionListener.class::isInstance);
+			all.add(this.listener);
+			this.manager.setTransactionExecutionListeners(all);
+		}
+
+		void moveListenerToEnd() {
+			appendListener();
+			this.listener.positioned = true;
+		}
+
+	}
+
+}
