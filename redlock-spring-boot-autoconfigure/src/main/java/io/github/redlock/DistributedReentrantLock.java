@@ -62,28 +62,10 @@ public interface DistributedReentrantLock extends Lock {
 	boolean tryLock(long waitTime, long leaseTime, TimeUnit unit) throws InterruptedException;
 
 	/**
-	 * Return whether the current thread still holds this lock; <b>a result of
-	 * {@code false} also ends a lost hold</b>, as {@link #unlock()} would. Stop the
-	 * protected work in that case, and do not call this method only to log its result. A
-	 * transaction that is already open still cannot commit, but later transactions are
-	 * not guarded by that hold. A later call to {@code unlock()} throws a
-	 * {@link LockLostException}.
-	 * <p>
-	 * Each call ends only the innermost hold of a reentered lock, so the outer code stays
-	 * guarded. Do not check or unlock the same hold again, because that would end the
-	 * outer hold. This method does not contact Redis. A lock that the thread holds only
-	 * through a callback or an annotated method does not count, because {@code unlock()}
-	 * cannot release it.
-	 * @return {@code true} if the current thread holds the lock
-	 */
-	boolean isHeldByCurrentThread();
-
-	/**
 	 * Return how many times the current thread must still {@linkplain #unlock() unlock}
-	 * this lock. Unlike {@link #isHeldByCurrentThread()}, this method never ends a hold,
-	 * and it also counts lost holds. An ended lease counts only if it uses the fencing
-	 * table. Callbacks and annotated methods do not count. This method does not contact
-	 * Redis.
+	 * this lock. A lost hold counts too, except for an ended lease that does not use the
+	 * fencing table. Callbacks and annotated methods do not count. This method does not
+	 * contact Redis. A positive count therefore does not show that the lock is valid.
 	 * @return the number of holds, or zero
 	 */
 	int getHoldCount();

@@ -16,10 +16,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 
+import io.github.redlock.CurrentLock;
 import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.DistributedSemaphore;
 import io.github.redlock.LeaderElection;
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.TestConnections;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -142,7 +145,8 @@ class SynchronizersIT {
 		DistributedReentrantLock lock = redlock.getLock("stuck", LockOptions.defaults().withTtl(Duration.ofSeconds(3)));
 		lock.lock();
 		assertThat(peerAcquires("force stuck")).isTrue();
-		await().pollInSameThread().until(() -> !lock.isHeldByCurrentThread());
+		await().pollInSameThread().until(() -> !CurrentLock.get().isValid());
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::unlock);
 	}
 
 	@Test

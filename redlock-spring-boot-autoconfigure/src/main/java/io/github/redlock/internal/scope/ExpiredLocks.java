@@ -24,9 +24,7 @@ import io.github.redlock.LockLostException;
  * claiming that the thread never held the lock, so this class remembers the loss.
  * <p>
  * A {@code Lock} that uses the fencing table is not ended by its expiry. It stays on its
- * thread, so that a holder that is still working cannot commit. Its loss is remembered
- * here only if {@code isHeldByCurrentThread()} finds it lost, because that call ends the
- * scope of any lost {@code Lock}.
+ * thread, so that a holder that is still working cannot commit.
  * <p>
  * Only the latest {@value #MAX_LOSSES} losses are remembered, because leases that are
  * never unlocked would otherwise accumulate. This class is thread-safe.

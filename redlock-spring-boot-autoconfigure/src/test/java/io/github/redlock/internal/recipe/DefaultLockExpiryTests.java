@@ -88,7 +88,7 @@ class DefaultLockExpiryTests {
 		assertThat(this.cluster.client().getLock("second").tryLock(-1, lease, TimeUnit.MILLISECONDS)).isFalse();
 		this.cluster.time().advance(renewed ? Duration.ofMinutes(2) : TTL);
 		for (DistributedReentrantLock lock : List.of(first, second)) {
-			assertThat(lock.isHeldByCurrentThread()).isEqualTo(renewed);
+			assertThat(lock.getHoldCount()).isEqualTo(renewed ? 1 : 0);
 			assertThat(catchThrowableOfType(LockLostException.class, lock::unlock) == null).isEqualTo(renewed);
 		}
 	}

@@ -154,27 +154,26 @@ class DefaultLockTests {
 
 	@Test
 	void isHeldOnlyByTheThreadThatCanUnlockIt() {
-		this.redlock.run("a", (held) -> assertThat(this.lock.isHeldByCurrentThread()).isFalse());
+		this.redlock.run("a", (held) -> assertThat(this.lock.getHoldCount()).isZero());
 		assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(this.lock::fencingToken);
 		this.lock.lock();
-		assertThat(this.lock.isHeldByCurrentThread()).isTrue();
+		assertThat(this.lock.getHoldCount()).isOne();
 		assertThat(this.lock.fencingToken()).isEqualTo(CurrentLock.get().fencingToken());
-		assertThat(CompletableFuture.supplyAsync(this.lock::isHeldByCurrentThread).join()).isFalse();
+		assertThat(CompletableFuture.supplyAsync(this.lock::getHoldCount).join()).isZero();
 		this.lock.unlock();
-		assertThat(this.lock.isHeldByCurrentThread()).isFalse();
+		assertThat(this.lock.getHoldCount()).isZero();
 	}
 
 	@Test
-	void skippingUnlockOfLostLockLeavesNothingOnTheThread() {
+	void lostHoldsCountUntilTheyAreUnlocked() {
 		this.lock.lock();
 		this.lock.lock();
 		this.cluster.nodes().forEach((node) -> node.hold("a", "theirs", seconds(20)));
 		this.cluster.time().advance(seconds(30));
-		assertThat(this.lock.isHeldByCurrentThread()).isFalse();
-		assertThat(CurrentLock.find()).as("the outer hold").isPresent();
-		assertThat(this.lock.isHeldByCurrentThread()).isFalse();
-		assertThat(CurrentLock.find()).isEmpty();
+		assertThat(this.lock.getHoldCount()).isEqualTo(2);
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(this.lock::unlock);
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(this.lock::unlock);
+		assertThat(CurrentLock.find()).isEmpty();
 		assertThat(this.lock.tryLock()).isTrue();
 		this.lock.unlock();
 	}

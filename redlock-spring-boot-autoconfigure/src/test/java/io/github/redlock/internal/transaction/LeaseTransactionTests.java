@@ -13,6 +13,7 @@ import java.util.concurrent.locks.Lock;
 
 import javax.sql.DataSource;
 
+import io.github.redlock.CurrentLock;
 import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
@@ -98,14 +99,14 @@ class LeaseTransactionTests {
 	}
 
 	@Test
-	void outerHoldStaysFencedAfterNestedHoldHasSkippedItsUnlock() {
+	void outerHoldStaysFencedAfterNestedHoldIsUnlocked() {
 		start(true);
 		lease();
 		lease();
 		elapse(2);
-		assertThat(this.lock.isHeldByCurrentThread()).isFalse();
+		lossOf(this.lock::unlock);
 		lossOf(this::commit);
-		assertThat(this.lock.isHeldByCurrentThread()).isFalse();
+		lossOf(this.lock::unlock);
 		commit();
 	}
 
@@ -199,7 +200,7 @@ class LeaseTransactionTests {
 			lease();
 		});
 		elapse(0.9);
-		assertThat(this.lock.isHeldByCurrentThread()).isTrue();
+		assertThat(CurrentLock.get().isValid()).isTrue();
 		elapse(0.2);
 		assertThat(this.cluster.holding("a")).isZero();
 	}

@@ -177,7 +177,6 @@ class RedissonTableIT {
 		}
 		assertThat(after.getHoldCount()).isEqualTo(before.getHoldCount()).isEqualTo(2);
 		await().pollInSameThread().until(() -> before.getHoldCount() == 0 && after.getHoldCount() == 0);
-		assertThat(after.isHeldByCurrentThread()).isEqualTo(before.isHeldByCurrentThread()).isFalse();
 	}
 
 	@Test

@@ -22,9 +22,7 @@ record RedlockShop(Redlock redlock) implements Shop {
 			work.run();
 		}
 		finally {
-			if (lock.isHeldByCurrentThread()) {
-				lock.unlock();
-			}
+			lock.unlock();
 		}
 	}
 

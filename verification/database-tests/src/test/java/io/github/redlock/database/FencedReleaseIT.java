@@ -175,13 +175,6 @@ class FencedReleaseIT {
 		}
 
 		@Test
-		void expiredLockLeavesItsThreadIfHolderIsToldOfLoss() {
-			assertThat(expire(LockOptions.builder().autoExtend(false)).isHeldByCurrentThread()).isFalse();
-			stock().locked(stock()::sell);
-			assertThat(sold()).isOne();
-		}
-
-		@Test
 		void expiredLockIsForgottenIfItIsNotFenced() {
 			expire(LockOptions.builder().autoExtend(false).fenced(false));
 			stock().transaction(stock()::sell);
