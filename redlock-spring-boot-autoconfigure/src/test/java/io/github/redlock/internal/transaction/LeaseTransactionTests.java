@@ -110,6 +110,20 @@ class LeaseTransactionTests {
 		commit();
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void reportsRollbackOnlyIfNothingHasCommittedUnderAnyLock(boolean committed) {
+		start(true);
+		this.redlock.run("outer", (outer) -> {
+			if (committed) {
+				commit();
+			}
+			lease();
+			assertThat(lossOf(() -> transaction(() -> elapse(2))).isRolledBack()).isEqualTo(!committed);
+			assertThat(lossOf(this.lock::unlock).isRolledBack()).isEqualTo(!committed);
+		});
+	}
+
 	@Test
 	void warnsOncePerNameAboutLeaseThatIsKeptForThirtySeconds() {
 		start(false);
