@@ -47,6 +47,16 @@ scenarios:
     stored: [B1]
     costs: [LOCK_LOST]
 
+  - name: rejects a former holder of two resources that has lost one
+    run: runBoth{pause tx{book}} ; lockedTx{book} ; SILENT
+    stored: [B1]
+    costs: [LOCK_LOST]
+
+  - name: rejects a former holder of two resources that has lost the other
+    run: runBoth{pause tx{book:b}} ; lockedTx:b{book:b} ; SILENT
+    stored: [B1]
+    costs: [LOCK_LOST]
+
   - name: a successor waits for the open transaction of the former holder
     run: lockedTx{book pause} ; lockedTx{book} ; SILENT
     snapshot: false
@@ -85,6 +95,12 @@ scenarios:
   - name: accepts a snapshot that includes the last commit
     run: lockedTx{book} ; tx{read lockedTx{book}} ; NONE
     stored: [A1, B1]
+
+  # The first transaction lets the library cache the pool's isolation level.
+  - name: rejects a stale snapshot at the isolation level that the transaction declares
+    run: tx{run{}} snapshotTx{read pause run{book}} ; lockedTx{book} ; NONE
+    stored: [B1]
+    costs: [STALE_SNAPSHOT]
 
   # Both transactions of A store the same token, so only the row's version reveals the second.
   - name: rejects a snapshot that predates the last commit of the previous holder

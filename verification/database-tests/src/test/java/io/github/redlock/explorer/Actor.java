@@ -23,6 +23,7 @@ import io.github.redlock.CurrentLock;
 import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
+import io.github.redlock.LockOptions;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.annotation.Propagation;
@@ -170,6 +171,8 @@ final class Actor {
 			case LOCK, LEASE -> () -> lock(step);
 			case UNLOCK -> () -> unlock(step.resource());
 			case RUN -> () -> locked(step, step.annotated() ? methods::locked : this::lockedCallback, Runnable::run);
+			case RUN_BOTH -> () -> locked(step, (resource, work) -> lockedCallback(step.resources(), work), Runnable::run);
+			case SNAPSHOT_TX -> () -> template(step, Propagation.REQUIRED);
 			case HANDLE -> () -> handle(step);
 			case TX -> () -> transaction(step, Propagation.REQUIRED, methods::required);
 			case READ_ONLY -> () -> transaction(step, Propagation.REQUIRED, methods::readOnly);
@@ -250,11 +253,19 @@ final class Actor {
 	private void transaction(Step step, Propagation propagation, Consumer<Runnable> annotatedMethod) {
 		if (step.annotated()) {
 			annotatedMethod.accept(() -> executeBody(step));
-			return;
 		}
+		else {
+			template(step, propagation);
+		}
+	}
+
+	private void template(Step step, Propagation propagation) {
 		TransactionTemplate template = new TransactionTemplate(this.instance.manager);
 		template.setPropagationBehavior(propagation.value());
 		template.setReadOnly(step.word() == Word.READ_ONLY);
+		if (step.word() == Word.SNAPSHOT_TX) {
+			template.setIsolationLevel(this.run.setup().database().snapshotIsolation().value());
+		}
 		template.executeWithoutResult((status) -> executeBody(step));
 	}
 
@@ -274,6 +285,10 @@ final class Actor {
 
 	private void lockedCallback(String resource, Runnable work) {
 		this.instance.redlock.run(resource, (lock) -> work.run());
+	}
+
+	private void lockedCallback(List<String> resources, Runnable work) {
+		this.instance.redlock.run(resources, LockOptions.defaults(), (lock) -> work.run());
 	}
 
 	private void handle(Step step) {
@@ -328,19 +343,20 @@ final class Actor {
 	}
 
 	private void beforeLock(Step step) {
-		String resource = step.resource();
 		this.mayWaitForLock = step.word() == Word.WAITING_TX;
-		this.run.scheduler.awaitTurn(this, "lock " + resource);
+		this.run.scheduler.awaitTurn(this, "lock " + String.join(" ", step.resources()));
+		for (String resource : step.resources()) {
 		boolean reenters = heldOn(resource).findAny().isPresent() || this.instance.holds(resource);
 		if (!reenters) {
 			this.latestLocks.remove(resource);
 			this.run.beforeAcquisition(this, resource);
+}
 		}
 	}
 
 	private Held enter(Step step, LockHandle handle) {
 		if (handle != null) {
-			this.latestLocks.put(step.resource(), handle);
+			step.resources().forEach((resource) -> this.latestLocks.put(resource, handle));
 		}
 		this.held.push(new Held(step, handle));
 		return this.held.peek();
@@ -355,7 +371,7 @@ final class Actor {
 	}
 
 	private Stream<Held> heldOn(String resource) {
-		return this.held.stream().filter((lock) -> lock.step.resource().equals(resource));
+		return this.held.stream().filter((lock) -> lock.step.resources().contains(resource));
 	}
 
 	private Optional<LockHandle> latestLock(String resource) {

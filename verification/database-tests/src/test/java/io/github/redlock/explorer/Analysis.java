@@ -67,8 +67,9 @@ final class Analysis {
 			case LOCK, LEASE -> () -> lock(resource);
 			case UNLOCK -> () -> require(this.lockCalls.remove(resource));
 			case RUN -> () -> lockHere(resource, () -> walk(step.body()));
+			case RUN_BOTH -> () -> lockBoth(step);
 			case HANDLE -> () -> handle(step);
-			case TX -> () -> joinOrBegin(step, State.WRITABLE);
+			case TX, SNAPSHOT_TX -> () -> joinOrBegin(step, State.WRITABLE);
 			case READ_ONLY -> () -> joinOrBegin(step, State.READ_ONLY);
 			case NEW -> () -> begin(step, State.WRITABLE);
 			case NESTED -> () -> nested(step);
@@ -84,6 +85,7 @@ final class Analysis {
 		boolean outside = this.current.state == State.ABSENT;
 		return switch (step.word()) {
 			case READ, NEW, NESTED, LOCKED_NEW, LOCKED_NONE -> outside;
+			case SNAPSHOT_TX -> !outside;
 			case NONE -> outside || step.body().isEmpty();
 			case TRY, READ_ONLY, BEFORE_COMMIT, BEFORE_COMPLETION, AFTER_COMMIT, AFTER_COMPLETION ->
 				step.body().isEmpty();
@@ -118,6 +120,16 @@ final class Analysis {
 	private void lockHere(String resource, Runnable work) {
 		holdInCurrentTransaction(resource);
 		lockAround(resource, work);
+	}
+
+	/**
+	 * The library rejects a call that holds only one of its resources, so this must be
+	 * the program's first lock.
+	 */
+	private void lockBoth(Step step) {
+		require(this.usesHandle.isEmpty());
+		List<String> resources = step.resources();
+		lockHere(resources.get(0), () -> lockHere(resources.get(1), () -> walk(step.body())));
 	}
 
 	private void lockAround(String resource, Runnable work) {
@@ -179,7 +191,8 @@ final class Analysis {
 
 	/** Suspend the current transaction, walk through a new one, and resume. */
 	private void begin(Step block, State state) {
-		boolean template = !block.annotated() && Set.of(Word.TX, Word.NEW, Word.NESTED).contains(block.word());
+		boolean template = !block.annotated()
+				&& Set.of(Word.TX, Word.SNAPSHOT_TX, Word.NEW, Word.NESTED).contains(block.word());
 		noteIf(template && !this.suspended.isEmpty(), Trait.SUSPENDING_TEMPLATE);
 		this.suspended.push(this.current);
 		this.current = new Transaction(state);

@@ -85,7 +85,7 @@ enum Cost {
 
 	private boolean explains(RuntimeException error, Actor actor, Run run) {
 		boolean followsError = actor.journal.errors.iterator().next() != error;
-		boolean snapshots = run.setup().hasSnapshots();
+		boolean snapshots = run.setup().asSeenBy(actor.program).hasSnapshots();
 		boolean stale = snapshots
 				&& is(error, OptimisticLockingFailureException.class, "The snapshot of this transaction");
 		boolean waitedWithSnapshot = snapshots && run.has(Event.WAIT_FOR_ROW) && !run.setup().database().usesInnoDb();

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import io.github.redlock.support.DatabaseServer;
 
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Isolation;
 import org.springframework.util.StringUtils;
 
 /** The databases, and the differences between them that matter to the explorer. */
@@ -47,8 +48,8 @@ enum Database {
 	 * Return the lowest isolation level at which a transaction has one snapshot. At
 	 * {@code REPEATABLE READ}, H2 takes a separate snapshot of each table.
 	 */
-	String snapshotIsolation() {
-		return (this == H2) ? "TRANSACTION_SERIALIZABLE" : "TRANSACTION_REPEATABLE_READ";
+	Isolation snapshotIsolation() {
+		return (this == H2) ? Isolation.SERIALIZABLE : Isolation.REPEATABLE_READ;
 	}
 
 	/**

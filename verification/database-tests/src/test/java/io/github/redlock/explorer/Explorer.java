@@ -39,8 +39,6 @@ final class Explorer {
 
 	private final Oracle oracle;
 
-	private final List<Program> rivals;
-
 	private final long seed;
 
 	/**
@@ -50,7 +48,6 @@ final class Explorer {
 	Explorer(Oracle oracle, long seed) {
 		this.oracle = oracle;
 		this.seed = seed;
-		this.rivals = RIVALS.stream().filter((rival) -> Guarantee.covers(rival, oracle.setup)).toList();
 	}
 
 	/**
@@ -88,7 +85,9 @@ final class Explorer {
 	}
 
 	private Scenario randomScenario(Program program, int moves, RandomGenerator random) {
-		Program rival = Generator.pick(this.rivals, random);
+		Setup setup = this.oracle.setup.asSeenBy(program);
+		Program rival = Generator.pick(RIVALS.stream().filter((each) -> Guarantee.covers(each, setup)).toList(),
+				random);
 		Loss loss = Generator.pick(LOSSES, random);
 		return Generator.pick(Scenario.allSchedules(program, moves, rival, loss), random);
 	}

@@ -30,7 +30,7 @@ final class Generator {
 				+ " tx{} tx!{} @tx{} readOnly{} new{} new!{} @new{} nested{} nested!{} @nested!{} none{}"
 				+ " lockedTx{} lockedTx!{} lockedNew{} lockedNone{} waitingTx{}"
 				+ " beforeCommit{} beforeCompletion{} afterCommit{} afterCompletion{}"
-				+ " book:b lock:b unlock:b run:b{} lockedNew:b{} handle:b{}");
+				+ " book:b lock:b unlock:b run:b{} lockedNew:b{} handle:b{} runBoth{} snapshotTx{}");
 
 	/**
 	 * The programs that the {@link #TOPICS} start from: a lock first, and a lock inside.

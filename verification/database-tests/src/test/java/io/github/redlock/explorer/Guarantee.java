@@ -23,7 +23,7 @@ final class Guarantee {
 	static boolean covers(Program program, Setup setup) {
 		Set<Trait> traits = Analysis.of(program);
 		return traits.contains(Trait.BOOKS) && !traits.contains(Trait.INVALID) && EXCEPTIONS.stream()
-			.noneMatch((exception) -> traits.contains(exception) && applies(exception, setup));
+			.noneMatch((exception) -> traits.contains(exception) && applies(exception, setup.asSeenBy(program)));
 	}
 
 	/**

@@ -14,6 +14,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.github.redlock.support.DatabaseServer;
 
 import org.springframework.aop.support.AopUtils;
+import org.springframework.transaction.annotation.Isolation;
 
 /**
  * Reports each statement, commit and rollback to the current {@link Actor} before it is
@@ -26,8 +27,8 @@ class ObservedPool extends HikariDataSource {
 		setUsername(DatabaseServer.USER);
 		setMinimumIdle(2);
 		setAutoCommit(!setup.has(Setup.Option.NO_AUTO_COMMIT));
-		setTransactionIsolation(
-				setup.hasSnapshots() ? setup.database().snapshotIsolation() : "TRANSACTION_READ_COMMITTED");
+		Isolation isolation = setup.hasSnapshots() ? setup.database().snapshotIsolation() : Isolation.READ_COMMITTED;
+		setTransactionIsolation("TRANSACTION_" + isolation);
 	}
 
 	@Override

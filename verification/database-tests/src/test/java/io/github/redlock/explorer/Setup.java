@@ -33,6 +33,16 @@ record Setup(Database database, Set<Option> options) {
 		return has(Option.SNAPSHOT);
 	}
 
+	/** Return the setup whose rules apply if the program may declare a snapshot. */
+	Setup asSeenBy(Program program) {
+		if (!program.has(Word.SNAPSHOT_TX)) {
+			return this;
+		}
+		Set<Option> options = EnumSet.of(Option.SNAPSHOT);
+		options.addAll(this.options);
+		return new Setup(this.database, options);
+	}
+
 	/**
 	 * Return whether the program can run. The JPA transaction manager has no savepoints.
 	 */

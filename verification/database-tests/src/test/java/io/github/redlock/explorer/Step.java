@@ -5,6 +5,7 @@
 
 package io.github.redlock.explorer;
 
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +21,11 @@ record Step(boolean annotated, Word word, String resource, boolean fails, Progra
 
 	static final String DEFAULT_RESOURCE = "a";
 
+	/** Return the resources that this step locks or books. */
+	List<String> resources() {
+		return (this.word == Word.RUN_BOTH) ? List.of("b", DEFAULT_RESOURCE) : List.of(this.resource);
+	}
+
 	Step with(Program body) {
 		return new Step(this.annotated, this.word, this.resource, this.fails, body);
 	}
@@ -28,8 +34,8 @@ record Step(boolean annotated, Word word, String resource, boolean fails, Progra
 	Stream<Step> plainerForms() {
 		Word plainer = switch (this.word) {
 			case LEASE -> Word.LOCK;
-			case HANDLE -> Word.RUN;
-			case NEW, NESTED, READ_ONLY -> Word.TX;
+			case HANDLE, RUN_BOTH -> Word.RUN;
+			case NEW, NESTED, READ_ONLY, SNAPSHOT_TX -> Word.TX;
 			case LOCKED_NEW, WAITING_TX -> Word.LOCKED_TX;
 			default -> this.word;
 		};

@@ -44,11 +44,19 @@ enum Word {
 	/** {@code Redlock.run}, or a method with only {@code @DistributedLock}. */
 	RUN("run{}"),
 
+	/** {@code Redlock.run} with the resources {@code a} and {@code b} in one call. */
+	RUN_BOTH("runBoth{}"),
+
 	/** {@code Redlock.acquire}. Each booking first calls {@code fenceTransaction()}. */
 	HANDLE("handle{}"),
 
 	/** The propagation {@code REQUIRED}. */
 	TX("tx{}"),
+
+	/**
+	 * Like {@link #TX}, with a template that declares the isolation of {@code +snapshot}.
+	 */
+	SNAPSHOT_TX("snapshotTx{}"),
 
 	/** The propagation {@code REQUIRED}, read-only. */
 	READ_ONLY("readOnly{}"),

@@ -101,8 +101,17 @@ final class World implements AutoCloseable {
 	boolean hasLock() {
 		this.first.awaitReleases();
 		this.second.awaitReleases();
-		return !this.redis.keys("redlock:?").isEmpty() || !this.first.locks().isEmpty()
-				|| !this.second.locks().isEmpty();
+		if (hasKey()) {
+			// A lost lock deletes its other keys in the background. A later request on
+			// the same connection ends after that deletion.
+			this.first.redlock.acquire("barrier").close();
+			this.second.redlock.acquire("barrier").close();
+		}
+		return hasKey() || !this.first.locks().isEmpty() || !this.second.locks().isEmpty();
+	}
+
+	private boolean hasKey() {
+		return !this.redis.keys("redlock:?").isEmpty();
 	}
 
 	boolean usesConnection() {
