@@ -206,6 +206,15 @@ scenarios:
     stored: [B1]
     costs: [LOCK_LOST]
 
+  - name: a callback cannot fence a handle during a rollback
+    run: handle{tx!{beforeCompletion{book}}}
+    costs: [CALLBACK_DURING_ROLLBACK]
+
+  - name: a callback cannot set a savepoint during the rollback after a loss
+    run: tx{beforeCompletion{nested{write}} lockedTx{book pause}} ; run{pause tx{book}} ; KNOWN
+    stored: [B1]
+    costs: [LOCK_LOST, CALLBACK_DURING_ROLLBACK]
+
   # A transaction that the database ends early
 
   - name: rolls back the work that follows an ignored deadlock

@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -171,7 +172,8 @@ final class Actor {
 			case LOCK, LEASE -> () -> lock(step);
 			case UNLOCK -> () -> unlock(step.resource());
 			case RUN -> () -> locked(step, step.annotated() ? methods::locked : this::lockedCallback, Runnable::run);
-			case RUN_BOTH -> () -> locked(step, (resource, work) -> lockedCallback(step.resources(), work), Runnable::run);
+			case RUN_BOTH ->
+				() -> locked(step, (resource, work) -> lockedCallback(step.resources(), work), Runnable::run);
 			case SNAPSHOT_TX -> () -> template(step, Propagation.REQUIRED);
 			case HANDLE -> () -> handle(step);
 			case TX -> () -> transaction(step, Propagation.REQUIRED, methods::required);
@@ -184,10 +186,25 @@ final class Actor {
 			case LOCKED_NONE -> () -> locked(step, methods::lockedNone, methods::notSupported);
 			case WAITING_TX -> () -> locked(step, methods::waitingTx, methods::required);
 			case TRY -> () -> catching(() -> execute(step.body()));
-			case BEFORE_COMMIT, BEFORE_COMPLETION, AFTER_COMMIT, AFTER_COMPLETION ->
-				() -> TransactionSynchronizationManager
-					.registerSynchronization(new Callback(step.word(), () -> executeBody(step)));
+			case BEFORE_COMMIT, BEFORE_COMPLETION, AFTER_COMMIT, AFTER_COMPLETION -> () -> registerCallback(step);
 		};
+	}
+
+	private void registerCallback(Step step) {
+		List<RuntimeException> errors = new ArrayList<>();
+		Runnable body = () -> {
+			int earlier = this.journal.errors.size();
+			try {
+				executeBody(step);
+			}
+			finally {
+				if (step.word() == Word.BEFORE_COMPLETION) {
+					this.journal.errors.stream().skip(earlier).forEach(errors::add);
+				}
+			}
+		};
+		TransactionSynchronizationManager.registerSynchronization(
+				new Callback(step.word(), body, () -> this.journal.errorsDuringRollback.addAll(errors)));
 	}
 
 	private void executeBody(Step block) {
@@ -346,11 +363,11 @@ final class Actor {
 		this.mayWaitForLock = step.word() == Word.WAITING_TX;
 		this.run.scheduler.awaitTurn(this, "lock " + String.join(" ", step.resources()));
 		for (String resource : step.resources()) {
-		boolean reenters = heldOn(resource).findAny().isPresent() || this.instance.holds(resource);
-		if (!reenters) {
-			this.latestLocks.remove(resource);
-			this.run.beforeAcquisition(this, resource);
-}
+			boolean reenters = heldOn(resource).findAny().isPresent() || this.instance.holds(resource);
+			if (!reenters) {
+				this.latestLocks.remove(resource);
+				this.run.beforeAcquisition(this, resource);
+			}
 		}
 	}
 

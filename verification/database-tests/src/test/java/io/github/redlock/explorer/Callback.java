@@ -7,8 +7,12 @@ package io.github.redlock.explorer;
 
 import org.springframework.transaction.support.TransactionSynchronization;
 
-/** Runs a block in the phase of a transaction that its word names. */
-record Callback(Word phase, Runnable body) implements TransactionSynchronization {
+/**
+ * Runs a block in the phase of a transaction that its word names.
+ *
+ * @param afterRollback called if the transaction has been rolled back
+ */
+record Callback(Word phase, Runnable body, Runnable afterRollback) implements TransactionSynchronization {
 
 	@Override
 	public void beforeCommit(boolean readOnly) {
@@ -27,6 +31,9 @@ record Callback(Word phase, Runnable body) implements TransactionSynchronization
 
 	@Override
 	public void afterCompletion(int status) {
+		if (status == STATUS_ROLLED_BACK) {
+			this.afterRollback.run();
+		}
 		runIn(Word.AFTER_COMPLETION);
 	}
 

@@ -15,6 +15,7 @@ import io.github.redlock.explorer.Run.Event;
 
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.UnexpectedRollbackException;
 
 /**
@@ -61,6 +62,12 @@ enum Cost {
 	/** The program has continued in a transaction that an earlier error had doomed. */
 	CONTINUED_AFTER_ERROR,
 
+	/**
+	 * A {@code beforeCompletion} callback cannot fence a handle or set a savepoint while
+	 * its transaction is being rolled back. Its work would have been discarded anyway.
+	 */
+	CALLBACK_DURING_ROLLBACK,
+
 	/** The opponent holds the lock, and the caller has a wait time. */
 	WAIT_FOR_LOCK,
 
@@ -104,6 +111,9 @@ enum Cost {
 			case ABORTED_TEMPLATE -> waitedWithSnapshot && actor.has(Trait.SUSPENDING_TEMPLATE) && isAborted(error);
 			case CONTINUED_AFTER_ERROR -> (followsError || actor.program.has(Word.DEADLOCK))
 					&& (isAborted(error) || error instanceof UnexpectedRollbackException);
+			case CALLBACK_DURING_ROLLBACK -> actor.journal.errorsDuringRollback.contains(error)
+					&& (is(error, IllegalStateException.class, "Use a read-write transaction")
+							|| is(error, CannotCreateTransactionException.class, "already marked as rollback-only"));
 			case WAIT_FOR_LOCK, WAIT_FOR_OTHER_HOLDER, WAIT_AFTER_RELEASED_HANDLE, OWN_GAP_LOCK -> false;
 		};
 	}

@@ -25,6 +25,9 @@ final class Journal {
 	 */
 	final Set<RuntimeException> errors = new LinkedHashSet<>();
 
+	/** The errors of {@code beforeCompletion} callbacks that preceded a rollback. */
+	final Set<RuntimeException> errorsDuringRollback = new HashSet<>();
+
 	/** The bookings whose transaction has returned normally. */
 	final Set<String> confirmed = new HashSet<>();
 
