@@ -217,7 +217,7 @@ class NodeSetTests {
 	@Test
 	void appliesAndValidatesMaxHoldProperty() {
 		this.runner.withPropertyValues("redlock.mode=in-memory", "redlock.max-hold=2s").run((context) -> {
-			Redlock redlock = context.getBean(Redlock.class);
+			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
 			assertThat(redlock.defaultOptions().maxHold()).contains(Duration.ofSeconds(2));
 			assertThat(redlock.acquire("a").remainingValidity()).isLessThanOrEqualTo(Duration.ofSeconds(2));
 		});

@@ -21,9 +21,9 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.memory.InMemoryNodes;
 import io.github.redlock.internal.node.LockNode;
 import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeNodes;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.ShortShutdown;
 import org.apache.commons.logging.LogFactory;
@@ -90,7 +90,7 @@ class RedlockAutoConfigurationTests {
 			assertThat(context).hasSingleBean(Redlock.class);
 			assertThat(TestConnections.nodes(context).nodes()).extracting(LockNode::name)
 				.containsExactly("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3");
-			assertThat(context.getBean(Redlock.class).defaultOptions().ttl().orElseThrow())
+			assertThat(context.getBean(DefaultRedlock.class).defaultOptions().ttl().orElseThrow())
 				.isEqualTo(Duration.ofSeconds(30));
 		});
 	}
@@ -218,7 +218,7 @@ class RedlockAutoConfigurationTests {
 		this.runner.withPropertyValues(THREE_NODES)
 			.withPropertyValues("redlock.ttl=10s")
 			.withBean(RedlockBuilderCustomizer.class, () -> (set, builder) -> builder.ttl(Duration.ofSeconds(5)))
-			.run((context) -> assertThat(context.getBean(Redlock.class).defaultOptions().ttl().orElseThrow())
+			.run((context) -> assertThat(context.getBean(DefaultRedlock.class).defaultOptions().ttl().orElseThrow())
 				.isEqualTo(Duration.ofSeconds(5)));
 	}
 
@@ -234,7 +234,7 @@ class RedlockAutoConfigurationTests {
 						"redlock.retry.count=1", "redlock.retry.delay=1s")
 				.withBean(RedlockBuilderCustomizer.class, () -> customizer)
 				.run((context) -> {
-					LockOptions merged = context.getBean(Redlock.class).defaultOptions();
+					LockOptions merged = context.getBean(DefaultRedlock.class).defaultOptions();
 					assertThat(merged.ttl()).hasValue(five);
 					assertThat(merged.retryCount()).hasValue(7);
 					assertThat(merged.waitTime()).hasValue(Duration.ofSeconds(2));
@@ -250,8 +250,9 @@ class RedlockAutoConfigurationTests {
 			.withBean(RedlockBuilderCustomizer.class,
 					() -> (set, builder) -> builder.defaultOptions(LockOptions.builder().label(set).build()))
 			.run((context) -> {
-				assertThat(context.getBean(Redlock.class).defaultOptions().label()).hasValue("redlock");
-				assertThat(context.getBean("otherRedlock", Redlock.class).defaultOptions().label()).hasValue("other");
+				assertThat(context.getBean(DefaultRedlock.class).defaultOptions().label()).hasValue("redlock");
+				assertThat(context.getBean("otherRedlock", DefaultRedlock.class).defaultOptions().label())
+					.hasValue("other");
 			});
 	}
 
@@ -280,19 +281,11 @@ class RedlockAutoConfigurationTests {
 			});
 	}
 
-	/** Apply the properties to fake nodes that run in virtual time. */
-	private ApplicationContextRunner onFakeNodes(FakeCluster cluster) {
-		InMemoryNodes nodes = Mockito.mock();
-		Mockito.when(nodes.newNodes()).thenReturn(List.copyOf(cluster.nodes()));
-		return this.runner.withBean(InMemoryNodes.class, () -> nodes)
-			.withBean(RedlockBuilderCustomizer.class, () -> TestConnections
-				.internal((core) -> core.time(cluster.time()).callbackExecutor(Runnable::run)));
-	}
-
 	@Test
 	void appliesLockProperties() {
 		FakeCluster cluster = new FakeCluster(3);
-		onFakeNodes(cluster).with(ShortShutdown::apply)
+		FakeNodes.apply(this.runner, cluster)
+			.with(ShortShutdown::apply)
 			.withPropertyValues("redlock.ttl=10s", "redlock.drift-factor=0.1", "redlock.retry.count=1",
 					"redlock.retry.delay=50ms", "redlock.retry.jitter=0ms", "redlock.command-timeout=70ms",
 					"redlock.auto-extend.after=0.5")
@@ -307,7 +300,7 @@ class RedlockAutoConfigurationTests {
 				assertThat(held.getAttempts()).hasSize(2);
 				assertThat(cluster.time().elapsed().minus(start)).isEqualTo(Duration.ofMillis(50));
 				lock.release();
-				redlock.using("b", redlock.defaultOptions().ttl().orElseThrow(), (used) -> {
+				redlock.using("b", Duration.ofSeconds(10), (used) -> {
 					cluster.clearLogs();
 					cluster.time().advance(Duration.ofMillis(5000 - 5000 / 32));
 					assertThat(cluster.node(0).log()).isEmpty();
@@ -326,14 +319,17 @@ class RedlockAutoConfigurationTests {
 	@Test
 	void appliesWaitTime() {
 		FakeCluster cluster = new FakeCluster(3);
-		onFakeNodes(cluster).with(ShortShutdown::apply).withPropertyValues("redlock.wait-time=3s").run((context) -> {
-			Redlock redlock = context.getBean(Redlock.class);
-			cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
-			Duration start = cluster.time().elapsed();
-			assertThat(catchThrowable(() -> redlock.acquire("a"))).isNotNull();
-			assertThat(cluster.time().elapsed().minus(start)).isEqualTo(Duration.ofSeconds(3));
+		FakeNodes.apply(this.runner, cluster)
+			.with(ShortShutdown::apply)
+			.withPropertyValues("redlock.wait-time=3s")
+			.run((context) -> {
+				Redlock redlock = context.getBean(Redlock.class);
+				cluster.nodes().forEach((node) -> node.hold("a", "other-client", Duration.ofHours(1)));
+				Duration start = cluster.time().elapsed();
+				assertThat(catchThrowable(() -> redlock.acquire("a"))).isNotNull();
+				assertThat(cluster.time().elapsed().minus(start)).isEqualTo(Duration.ofSeconds(3));
 
-		});
+			});
 	}
 
 	@Test
@@ -343,7 +339,7 @@ class RedlockAutoConfigurationTests {
 					"redlock.retry.jitter=0ms", "redlock.drift-factor=0", "redlock.wait-time=0s",
 					"redlock.connect-timeout=100ms", "redlock.command-timeout=50ms", "redlock.auto-extend.after=0.5",
 					"redlock.key-prefix=")
-			.run((context) -> assertThat(context.getBean(Redlock.class).defaultOptions().ttl().orElseThrow())
+			.run((context) -> assertThat(context.getBean(DefaultRedlock.class).defaultOptions().ttl().orElseThrow())
 				.isEqualTo(Duration.ofSeconds(10)));
 	}
 

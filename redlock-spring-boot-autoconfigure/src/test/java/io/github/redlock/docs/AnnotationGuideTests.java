@@ -18,13 +18,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import io.github.redlock.CurrentLock;
+import io.github.redlock.LockContentionException;
+import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockNotAcquiredException;
-import io.github.redlock.LockOptions;
 import io.github.redlock.ReactiveCurrentLock;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.support.FakeCluster;
 import io.github.redlock.test.AutoConfigureRedlock;
 import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,10 +84,8 @@ class AnnotationGuideTests {
 				assertThat(defaults.get(attribute.getName())).as(attribute.getName()).startsWith("`" + value + "`");
 			}
 		});
-		try (InMemoryLocks locks = InMemoryLocks.create()) {
-			long ttl = locks.getRedlock().defaultOptions().ttl().orElseThrow().toSeconds();
-			assertThat(defaults.get("ttl")).endsWith("(" + ttl + "s)");
-		}
+		long ttl = this.locks.getRedlock().using("a", LockHandle::ttl).toSeconds();
+		assertThat(defaults.get("ttl")).endsWith("(" + ttl + "s)");
 	}
 
 	@Test
@@ -126,11 +126,16 @@ class AnnotationGuideTests {
 	}
 
 	@Test
-	void defaultWaitIsLessThanOneSecond(@Autowired Redlock redlock) {
-		LockOptions defaults = redlock.defaultOptions();
-		Duration longestPause = defaults.retryDelay().orElseThrow().plus(defaults.retryJitter().orElseThrow());
-		assertThat(defaults.waitTime()).isEmpty();
-		assertThat(longestPause.multipliedBy(defaults.retryCount().orElseThrow())).isLessThan(Duration.ofSeconds(1));
+	void defaultWaitIsLessThanOneSecond() {
+		FakeCluster cluster = new FakeCluster(1);
+		Redlock redlock = cluster.client();
+		cluster.node(0).hold("a", "other", Duration.ofHours(1));
+		// Repeat the call, because its pauses are random.
+		for (int i = 0; i < 200; i++) {
+			Duration start = cluster.time().elapsed();
+			assertThatExceptionOfType(LockContentionException.class).isThrownBy(() -> redlock.acquire("a"));
+			assertThat(cluster.time().elapsed().minus(start)).isLessThan(Duration.ofSeconds(1));
+		}
 	}
 
 	@Test

@@ -10,7 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.stream.LongStream;
 
+import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
@@ -19,6 +22,7 @@ import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails;
 import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeNodes;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -83,16 +87,30 @@ class MigrationTests {
 		PropertySource<?> source = new YamlPropertySourceLoader()
 			.load("example", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)))
 			.get(0);
-		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
-			.withInitializer((context) -> context.getEnvironment().getPropertySources().addFirst(source))
-			.run((context) -> {
-				assertThat(context.getBean(RedlockConnectionDetails.class).getNodes()).hasSize(3);
-				LockOptions defaults = context.getBean(Redlock.class).defaultOptions();
-				assertThat(defaults.retryCount()).contains(10);
-				assertThat(defaults.retryDelay()).contains(Duration.ofMillis(200));
-				assertThat(defaults.retryJitter()).contains(Duration.ofMillis(100));
-				assertThat(defaults.driftFactor()).contains(0.01);
-			});
+		ApplicationContextRunner runner = new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
+			.withInitializer((context) -> context.getEnvironment().getPropertySources().addFirst(source));
+		runner.run((context) -> assertThat(context.getBean(RedlockConnectionDetails.class).getNodes()).hasSize(3));
+		FakeNodes.apply(runner, this.cluster).run((context) -> {
+			Redlock configured = context.getBean(Redlock.class);
+			// The drift is 1% of the TTL, plus 2ms.
+			Duration validity = configured.using("a", Duration.ofSeconds(10), LockHandle::remainingValidity);
+			assertThat(validity).hasMillis(9898);
+			holdWithOtherLibrary("a");
+			// Ten retries follow after 200ms each, give or take 100ms.
+			LongSummaryStatistics waits = LongStream.generate(() -> millisUntilFailure(configured))
+				.limit(100)
+				.summaryStatistics();
+			assertThat(waits.getAverage()).isBetween(1850.0, 2150.0);
+			assertThat(waits.getMin()).isBetween(1000L, 1900L);
+			assertThat(waits.getMax()).isLessThanOrEqualTo(3000L);
+		});
+	}
+
+	private long millisUntilFailure(Redlock configured) {
+		Duration start = this.cluster.time().elapsed();
+		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> configured.acquire("a"));
+		return this.cluster.time().elapsed().minus(start).toMillis();
 	}
 
 	private String callbackExample() {
