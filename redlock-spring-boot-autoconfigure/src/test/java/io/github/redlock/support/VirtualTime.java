@@ -43,6 +43,25 @@ public final class VirtualTime implements TimeSource {
 
 	private Executor callbacks = (action) -> schedule(0, action);
 
+	private boolean relayed;
+
+	private Runnable onResume = () -> {
+	};
+
+	/**
+	 * Treat callers as virtual threads.
+	 * @param onResume runs after each wait, while the caller has no carrier yet
+	 */
+	public void simulateVirtualThreads(Runnable onResume) {
+		this.relayed = true;
+		this.onResume = onResume;
+	}
+
+	@Override
+	public boolean isRelayed() {
+		return this.relayed;
+	}
+
 	@Override
 	public long nanoTime() {
 		return this.now;
@@ -87,6 +106,7 @@ public final class VirtualTime implements TimeSource {
 				throw new AssertionError("The wait would hang: no scheduled task completes it");
 			}
 		}
+		this.onResume.run();
 	}
 
 	@Override

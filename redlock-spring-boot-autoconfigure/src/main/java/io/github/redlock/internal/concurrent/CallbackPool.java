@@ -64,7 +64,8 @@ final class CallbackPool implements Executor {
 		if (!this.threads.getQueue().offer(task)) {
 			this.queued.addLast(task);
 			long deadline = this.time.nanoTime() + MAX_GROWTH_DELAY_NANOS;
-			enqueue(() -> feedPool(Math.min(deadline - this.time.nanoTime(), GROWTH_INTERVAL_NANOS)));
+			Runnable feeder = () -> feedPool(Math.min(deadline - this.time.nanoTime(), GROWTH_INTERVAL_NANOS));
+			this.time.relayWithoutWaiting(() -> enqueue(feeder));
 		}
 	}
 

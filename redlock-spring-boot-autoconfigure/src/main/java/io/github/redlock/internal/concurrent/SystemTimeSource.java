@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 
 /**
  * The default {@link TimeSource}. It uses the JVM clocks, one timer thread for lock
- * renewal and node monitoring, a second timer thread for waiting callers, and thread
- * pools for user code. Threads start on demand. Thread-safe.
+ * renewal and node monitoring, a second timer thread for waiting callers, a {@link Relay}
+ * for virtual threads, and thread pools for user code. Threads start on demand.
+ * Thread-safe.
  */
 public final class SystemTimeSource implements TimeSource, AutoCloseable {
 
@@ -32,6 +33,8 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 	private final ScheduledThreadPoolExecutor timer = thread("redlock-timer");
 
 	private final ScheduledThreadPoolExecutor waiters = thread("redlock-waiters");
+
+	private final Relay relay = new Relay(this);
 
 	private final CallbackPool callbacks = new CallbackPool("redlock-callback", CALLBACK_THREADS, this);
 
@@ -47,6 +50,7 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 		this.timer.prestartCoreThread();
 		this.waiters.prestartCoreThread();
 		this.lossCallbacks.reserveThread();
+		this.relay.reserveThread();
 	}
 
 	private static ScheduledThreadPoolExecutor thread(String name) {
@@ -93,6 +97,31 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 	}
 
 	@Override
+	public void relay(Runnable step) {
+		if (isRelayed()) {
+			this.relay.run(step);
+		}
+		else {
+			step.run();
+		}
+	}
+
+	@Override
+	public void relayWithoutWaiting(Runnable step) {
+		if (isRelayed()) {
+			this.relay.start(step);
+		}
+		else {
+			step.run();
+		}
+	}
+
+	@Override
+	public boolean isRelayed() {
+		return Relay.isNeeded();
+	}
+
+	@Override
 	public void execute(Runnable task) {
 		this.callbacks.execute(task);
 	}
@@ -132,6 +161,7 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 		this.callbacks.close();
 		this.deliveries.close();
 		this.lossCallbacks.close();
+		this.relay.close();
 	}
 
 }

@@ -5,10 +5,13 @@
 
 package io.github.redlock.internal.concurrent;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Provides the clocks, the timers and the default callback executor, so that tests can
@@ -44,6 +47,37 @@ public interface TimeSource extends Awaiter, Executor {
 	 */
 	default Cancellable scheduleForWaiter(long delayNanos, Runnable task) {
 		return schedule(delayNanos, task);
+	}
+
+	/**
+	 * Run a non-blocking step that may send requests or set timers, and return when it
+	 * has ended. The step of a virtual thread runs on the {@link Relay}, so the caller
+	 * must not hold a monitor that a step can need.
+	 */
+	default void relay(Runnable step) {
+		step.run();
+	}
+
+	/** Like {@link #relay}, but return the result of the step. */
+	default <T> T relayAndGet(Supplier<T> step) {
+		List<T> result = new ArrayList<>(1);
+		relay(() -> result.add(step.get()));
+		return result.get(0);
+	}
+
+	/**
+	 * Like {@link #relay}, but a virtual thread does not wait for the step, and so keeps
+	 * its carrier. Its later steps run after this one.
+	 */
+	default void relayWithoutWaiting(Runnable step) {
+		step.run();
+	}
+
+	/**
+	 * Return whether {@link #relay} runs the current thread's steps on another thread.
+	 */
+	default boolean isRelayed() {
+		return false;
 	}
 
 	/**

@@ -14,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -35,13 +37,15 @@ import io.github.redlock.event.QuorumLostEvent;
 import io.github.redlock.event.QuorumRegainedEvent;
 import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.concurrent.Relay;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Notifies listeners and observers. Each listener receives its events in order on the
  * callback executor, so a blocked listener delays neither lock operations nor other
- * listeners. Observers only record measurements and are called directly.
+ * listeners. Observers only record measurements and are called directly, except on the
+ * {@link Relay}.
  * <p>
  * This class is thread-safe and may be called while holding the monitor of a lock handle.
  */
@@ -102,6 +106,10 @@ public final class EventDispatcher {
 		}
 	}
 
+	public boolean hasListener(Class<? extends RedlockEvent> type) {
+		return this.recipients.containsKey(type);
+	}
+
 	public boolean isObserved() {
 		return !this.observers.isEmpty();
 	}
@@ -116,6 +124,10 @@ public final class EventDispatcher {
 	 * other observers.
 	 */
 	public void observe(Consumer<RedlockObserver> observation) {
+		if (isObserved() && Relay.isCurrentThread()) {
+			Relay.defer(() -> observe(observation));
+			return;
+		}
 		for (RedlockObserver observer : this.observers) {
 			try {
 				observation.accept(observer);
@@ -162,9 +174,12 @@ public final class EventDispatcher {
 		/** Completes when the most recently submitted event has been delivered. */
 		private CompletionStage<?> last = CompletableFuture.completedFuture(true);
 
-		private int pending;
+		// The counters need no monitor, because a custom executor can deliver events on
+		// virtual threads, which must not queue ahead of an I/O thread.
 
-		private long dropped;
+		private final AtomicInteger pending = new AtomicInteger();
+
+		private final AtomicLong dropped = new AtomicLong();
 
 		private Recipient(RedlockListener listener, Executor executor) {
 			this.listener = listener;
@@ -172,11 +187,11 @@ public final class EventDispatcher {
 		}
 
 		private synchronized void submit(LazyEvent event, boolean droppable) {
-			if (this.pending < CAPACITY || !droppable) {
-				this.pending++;
+			if (this.pending.get() < CAPACITY || !droppable) {
+				this.pending.incrementAndGet();
 				this.last = this.last.thenRunAsync(() -> deliver(event), this.executor);
 			}
-			else if (++this.dropped == 1) {
+			else if (this.dropped.incrementAndGet() == 1) {
 				logger.warn(
 						"Listener {} is {} events behind. New events other than lock losses and leadership changes are dropped until it catches up."
 								+ " Move slow work to another thread",
@@ -191,11 +206,9 @@ public final class EventDispatcher {
 			catch (Throwable ex) {
 				logger.warn("Listener {} failed; the lock is not affected", name(), ex);
 			}
-			synchronized (this) {
-				if (--this.pending == 0 && this.dropped > 0) {
-					logger.info("Listener {} has caught up; {} events were dropped", name(), this.dropped);
-					this.dropped = 0;
-				}
+			long missed = (this.pending.decrementAndGet() == 0) ? this.dropped.getAndSet(0) : 0;
+			if (missed > 0) {
+				logger.info("Listener {} has caught up; {} events were dropped", name(), missed);
 			}
 		}
 

@@ -96,10 +96,12 @@ public final class Inspection {
 		// Revoke the holders of every node on all nodes. A holder could otherwise repair
 		// its lock from a node that this request does not reach.
 		List<Holder> holders = await(states).stream().flatMap((state) -> state.holders().stream()).toList();
-		for (ManagedNode member : this.group.members) {
-			states.computeIfPresent(member.node.name(), (name, state) -> state
-				.thenCompose((seen) -> member.node.inspector().revoke(resource, holders).thenApply((done) -> seen)));
-		}
+		this.group.time.relay(() -> {
+			for (ManagedNode member : this.group.members) {
+				states.computeIfPresent(member.node.name(), (name, state) -> state.thenCompose(
+						(seen) -> member.node.inspector().revoke(resource, holders).thenApply((done) -> seen)));
+			}
+		});
 		int confirmed = await(states).size();
 		if (confirmed >= this.group.quorum.size) {
 			return states;
@@ -115,7 +117,8 @@ public final class Inspection {
 	/** Send a request to every node, and return the pending responses by node name. */
 	public Map<String, CompletableFuture<State>> onEachNode(Function<Inspectable, CompletableFuture<State>> request) {
 		Map<String, CompletableFuture<State>> states = new LinkedHashMap<>();
-		this.group.members.forEach((member) -> states.put(member.node.name(), request.apply(member.node.inspector())));
+		this.group.time.relay(() -> this.group.members
+			.forEach((member) -> states.put(member.node.name(), request.apply(member.node.inspector()))));
 		return states;
 	}
 
@@ -222,7 +225,7 @@ public final class Inspection {
 			throw tooExpensive();
 		}
 		Map<String, CompletableFuture<T>> pending = new TreeMap<>();
-		this.nodes.forEach((name, node) -> pending.put(name, request.apply(name, node)));
+		this.group.time.relay(() -> this.nodes.forEach((name, node) -> pending.put(name, request.apply(name, node))));
 		Map<String, T> responses = new TreeMap<>();
 		pending.forEach((name, response) -> {
 			try {

@@ -88,7 +88,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	private final AcquisitionResult result;
 
-	private final Backoff backoff;
+	final Backoff backoff;
 
 	private final SplitVote splitVote;
 
@@ -131,6 +131,16 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 	/** Return the result, which is complete when this acquisition has ended. */
 	AcquisitionResult result() {
 		return this.result;
+	}
+
+	/**
+	 * List this acquisition as pending, unless it has ended. The future of a virtual
+	 * thread can be canceled before the relay calls this method.
+	 */
+	synchronized void register() {
+		if (!hasEnded()) {
+			this.context.active().began(this);
+		}
 	}
 
 	/**
@@ -469,7 +479,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 	private LockState startLock(VotingRound votes, long heldSince, @Nullable SharedLockValue shared) {
 		LockState lock = new LockState(this.context, votes, this.resources, heldSince, this.settings,
 				this.result.rounds(), this.caller, shared);
-		lock.renewal.undelivered = this.callback != null;
+		lock.renewal.undelivered = this.callback != null && this.result.needsDeliveryThread();
 		lock.lengthenMinimumHold(this.splitVote.nanosUntilLosersGiveUp(heldSince));
 		lock.start();
 		return lock;
@@ -529,6 +539,10 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		if (this.state != State.ENDED || this.callback == null) {
 			this.wakeup.now();
 		}
+	}
+
+	boolean hasEnded() {
+		return this.state == State.ENDED;
 	}
 
 	/** An ended acquisition is always ready, because a timer can reset the wakeup. */

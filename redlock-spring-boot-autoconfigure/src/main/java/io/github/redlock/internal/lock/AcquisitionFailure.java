@@ -37,6 +37,9 @@ record AcquisitionFailure(Reason reason, String detail, @Nullable String owner, 
 	static final AcquisitionFailure DELIVERED_TOO_LATE = new AcquisitionFailure(Reason.EXPIRED,
 			"it was lost before a callback thread was free. Limit the number of asynchronous calls whose callbacks block");
 
+	static final AcquisitionFailure RESUMED_TOO_LATE = new AcquisitionFailure(Reason.EXPIRED,
+			"it was lost before the virtual thread could run again. Use a longer TTL, or limit the number of concurrent requests");
+
 	static final AcquisitionFailure STALE_TOKEN = new AcquisitionFailure(Reason.NO_QUORUM,
 			"it is free, but no quorum of nodes accepted a fencing token. Retry, and check the clocks of all instances");
 

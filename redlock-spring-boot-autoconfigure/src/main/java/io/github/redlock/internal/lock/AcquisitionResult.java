@@ -29,7 +29,8 @@ import org.slf4j.Logger;
  * to the listeners and the metrics. The acquisition writes to this object under its
  * monitor, and the caller reads it after the acquisition has ended.
  * <p>
- * The outcome is a lock, unless this object is a {@code Reservation}.
+ * The outcome is a lock, unless this object is a {@code Reservation}. A
+ * {@code RelayedCall} can span several acquisitions.
  */
 public class AcquisitionResult {
 
@@ -139,6 +140,21 @@ public class AcquisitionResult {
 		}
 	}
 
+	/** Forget a lock that is no longer valid, and return whether there was one. */
+	boolean dropInvalidLock() {
+		if (this.failure != null || Objects.requireNonNull(this.lock).isValid()) {
+			return false;
+		}
+		new Release(this.lock).discard();
+		this.lock = null;
+		return true;
+	}
+
+	/** Return whether {@link #deliver} has to wait for a free thread. */
+	boolean needsDeliveryThread() {
+		return true;
+	}
+
 	/** Run the callback of an asynchronous acquisition on a delivery thread. */
 	void deliver(CallerContext caller, Consumer<AcquisitionResult> callback) {
 		caller.execute(this.context.deliveries(), () -> {
@@ -153,10 +169,10 @@ public class AcquisitionResult {
 	/** Publish the event of a failure, and record the metrics. */
 	void report() {
 		EventDispatcher events = this.context.nodes().events;
-		AcquisitionFailure failed = (this.lock == null) ? this.failure : null;
-		if (failed != null) {
-			events.fire(LockNotAcquiredEvent.class,
-					(set) -> new LockNotAcquiredEvent(set, this.resources, exception(failed)));
+		AcquisitionFailure failed = this.failure;
+		if (failed != null && events.hasListener(LockNotAcquiredEvent.class)) {
+			this.context.nodes().time.relayWithoutWaiting(() -> events.fire(LockNotAcquiredEvent.class,
+					(set) -> new LockNotAcquiredEvent(set, this.resources, exception(failed))));
 		}
 		if (events.isObserved()) {
 

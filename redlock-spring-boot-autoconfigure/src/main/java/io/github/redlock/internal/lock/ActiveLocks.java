@@ -145,6 +145,11 @@ public final class ActiveLocks {
 		return oldestFirst(this.waiting);
 	}
 
+	/** Return whether new acquisitions fail, because the client is closing. */
+	boolean isClosed() {
+		return this.closed;
+	}
+
 	public int countHeld() {
 		return this.held.size();
 	}

@@ -141,10 +141,12 @@ final class Renewal implements VotingRound.Owner, Runnable {
 	void delivered(BooleanSupplier handleUnreachable) {
 		this.leakCheck = handleUnreachable;
 		if (this.undelivered) {
-			synchronized (this.lock) {
-				this.undelivered = false;
-				schedule();
-			}
+			this.nodes.time.relayWithoutWaiting(() -> {
+				synchronized (this.lock) {
+					this.undelivered = false;
+					schedule();
+				}
+			});
 		}
 	}
 

@@ -173,7 +173,7 @@ public final class Reservations {
 		private CompletableFuture<?> reserveAll() {
 			CompletableFuture<?> all = CompletableFuture.completedFuture(true);
 			for (String resource : new TreeSet<>(this.resources)) {
-				all = all.thenCompose((previous) -> reserve(resource));
+				all = all.thenCompose((previous) -> Reservations.this.time.relayAndGet(() -> reserve(resource)));
 			}
 			return all;
 		}
@@ -222,9 +222,14 @@ public final class Reservations {
 		}
 
 		/**
-		 * Give back the reservations that no other call uses. This method does not block.
+		 * Give back the reservations that no other call uses. This method does not wait
+		 * for the nodes.
 		 */
 		public void giveBack() {
+			Reservations.this.time.relay(this::cancelUnused);
+		}
+
+		private void cancelUnused() {
 			List<Entry> unused = new ArrayList<>();
 			synchronized (Reservations.this) {
 				this.givenBack = true;

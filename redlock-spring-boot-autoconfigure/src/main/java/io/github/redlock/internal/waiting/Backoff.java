@@ -87,6 +87,15 @@ public final class Backoff {
 		return Math.max(Nanos.of(settings.retryDelay()) + offset, MIN_PAUSE_NANOS);
 	}
 
+	public int retries() {
+		return this.retries;
+	}
+
+	/** Count retries that earlier acquisitions of the same call have used. */
+	public void addRetries(int count) {
+		this.retries += count;
+	}
+
 	/** Return whether the caller has used up its wait time or its retries. */
 	public boolean isExhausted(long now) {
 		return this.boundedByTime ? remainingNanos(now) <= 0

@@ -146,6 +146,42 @@ class RaceChecks {
 		});
 	}
 
+	/**
+	 * A caller that finds its acquisition unfinished parks, so it must be woken later.
+	 */
+	@Test
+	void virtualCallerSeesItsLockOrIsWokenAfterward() {
+		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
+			Fixture fixture = new Fixture();
+			RelayedCall call = new RelayedCall(fixture.context, List.of("a"), fixture.settings);
+			Acquisition acquisition = call.newAcquisition();
+			acquisition.advance();
+			fixture.node.respond("acquire", GRANTED);
+			boolean[] resumed = new boolean[1];
+			runConcurrently(acquisition::advance, () -> {
+				fixture.time.woken = false;
+				resumed[0] = acquisition.hasEnded() && call.finish(acquisition);
+			});
+			check(resumed[0] || fixture.time.woken, "The caller was not woken");
+			check(call.lockOrThrow().isValid(), "The caller has no lock");
+		});
+	}
+
+	/** Another thread can cancel a future before the relay has run its first step. */
+	@Test
+	void abortRacingWithRelayedStartLeavesNoWaiter() {
+		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
+			Fixture fixture = new Fixture();
+			Acquisition acquisition = new RelayedCall(fixture.context, List.of("a"), fixture.settings).newAcquisition();
+			runConcurrently(() -> {
+				acquisition.register();
+				acquisition.advance();
+			}, () -> acquisition.abort(Reason.INTERRUPTED, "test"));
+			check(fixture.context.active().waiting().isEmpty(), "The waiter is still registered");
+			check(fixture.node.count("release") == fixture.node.count("acquire"), fixture.node.log);
+		});
+	}
+
 	@Test
 	void abortRacingWithRejectionReleasesEveryAttempt() {
 		Lincheck.runConcurrentTest(INVOCATIONS, () -> {
@@ -435,6 +471,13 @@ class RaceChecks {
 		private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
 
 		private volatile long now;
+
+		private volatile boolean woken;
+
+		@Override
+		public void wake(Thread thread) {
+			this.woken = true;
+		}
 
 		@Override
 		public long nanoTime() {
