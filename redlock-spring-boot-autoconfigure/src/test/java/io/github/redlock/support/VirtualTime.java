@@ -43,7 +43,7 @@ public final class VirtualTime implements TimeSource {
 
 	private Executor callbacks = (action) -> schedule(0, action);
 
-	private boolean relayed;
+	private boolean relayed = Boolean.getBoolean("virtual-threads");
 
 	private Runnable onResume = () -> {
 	};
