@@ -17,8 +17,9 @@ public final class StackReserve {
 
 	/**
 	 * The recursion depth of the check. At this depth, the check uses about 20 KB of
-	 * stack in both interpreted and compiled code. The library needs the most stack space
-	 * when it logs its first warning with a stack trace, and 20 KB is enough for that.
+	 * stack, but less than 8 KB once the optimizing compiler has compiled it. That covers
+	 * the usual paths. Loading a class or linking a lambda can need more, so the code
+	 * that handles an overflow must do neither.
 	 */
 	private static final int DEPTH = 80;
 
@@ -30,14 +31,27 @@ public final class StackReserve {
 	 * @throws StackOverflowError if too little space remains
 	 */
 	public static void check() {
-		if (use(DEPTH, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12) == 0) {
+		check(DEPTH);
+	}
+
+	/**
+	 * Check that the smaller space for setting a timer is available. An overflow could
+	 * corrupt the queue of all timers.
+	 * @throws StackOverflowError if too little space remains
+	 */
+	public static void checkForTimer() {
+		check(DEPTH / 4);
+	}
+
+	private static void check(int depth) {
+		if (use(depth, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12) == 0) {
 			throw new IllegalStateException("Unexpected result of the stack check");
 		}
 	}
 
 	/**
 	 * Recurse to the given depth. Every argument is used after the recursive call, so
-	 * that the JIT compiler cannot shrink the stack frames.
+	 * that the JIT compiler cannot remove them from the stack frames.
 	 */
 	private static long use(int depth, long a, long b, long c, long d, long e, long f, long g, long h, long i, long j,
 			long k, long l) {
