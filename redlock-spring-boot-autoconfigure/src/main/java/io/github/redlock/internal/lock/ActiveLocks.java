@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * flag. The closing thread first sets the flag and then reads the sets. This order
  * ensures that no entry is missed. An acquisition or lock that finds the client closed
  * ends only itself, because ending other entries while holding its own monitor could
- * cause a deadlock.
+ * cause a deadlock. A lock uses the later {@code abandoning} flag instead, so that one
+ * that is granted while the waiters are being failed can still be used and released.
  */
 public final class ActiveLocks {
 
@@ -56,6 +57,8 @@ public final class ActiveLocks {
 	private final Executor executor;
 
 	private volatile boolean closed;
+
+	private volatile boolean abandoning;
 
 	volatile KeyListener keyListener = (remaining, released) -> {
 	};
@@ -100,7 +103,7 @@ public final class ActiveLocks {
 	void began(Holder lock) {
 		this.held.put(lock, this.sequence.incrementAndGet());
 		this.keyListener.keysRemain(lock.remainingValidity(), false);
-		if (this.closed) {
+		if (this.abandoning) {
 			lock.abandon();
 		}
 	}
@@ -202,6 +205,7 @@ public final class ActiveLocks {
 	/** Fail all waiting callers and report all held locks as lost. */
 	public void close() {
 		drain(Duration.ZERO);
+		this.abandoning = true;
 		held().forEach(Holder::abandon);
 	}
 

@@ -16,12 +16,14 @@ import java.util.function.BooleanSupplier;
 import io.github.redlock.LockHandle;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.concurrent.TimeSource;
+import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 /** Tests for {@link ActiveLocks}. */
 class ActiveLocksTests {
@@ -44,6 +46,24 @@ class ActiveLocksTests {
 		cluster.time().advance(Duration.ofSeconds(1));
 		assertThat(idle.toCompletableFuture()).isCompleted();
 		assertThat(recorder.events()).containsSubsequence("acquired [a]", "lost [a]");
+	}
+
+	@Test
+	void lockThatIsGrantedWhileWaitersAreFailedCanStillBeReleased() {
+		FakeCluster cluster = new FakeCluster(3);
+		cluster.nodes().forEach((node) -> node.latency(Duration.ofMillis(1), Duration.ofMillis(1)));
+		DefaultRedlock redlock = cluster.client();
+		// The votes for the second waiter arrive while the first one is being failed.
+		ActiveLocks.Waiter first = mock(ActiveLocks.Waiter.class, (abort) -> {
+			cluster.time().advance(Duration.ofMillis(10));
+			return null;
+		});
+		redlock.active().began(first);
+		CompletableFuture<LockHandle> second = redlock.acquireAsync("a");
+		redlock.active().drain(Duration.ZERO);
+		assertThat(second).isCompletedWithValueMatching(LockHandle::isValid);
+		second.join().close();
+		assertThat(cluster.holding("a")).isZero();
 	}
 
 	@Test
