@@ -73,8 +73,14 @@ public final class RedlockAutoConfiguration {
 	}
 
 	@Bean
-	RedlockLifecycle redlockLifecycle(ConfigurableApplicationContext context, RedlockFactory redlockFactory) {
-		return new RedlockLifecycle(context, redlockFactory);
+	RedlockLifecycle redlockLifecycle(ConfigurableApplicationContext context, RedlockFactory redlockFactory,
+			SharedConnectionLifecycle sharedConnection) {
+		return new RedlockLifecycle(context, redlockFactory, sharedConnection);
+	}
+
+	@Bean(SharedConnectionLifecycle.NAME)
+	SharedConnectionLifecycle redlockSharedConnectionLifecycle(ConfigurableApplicationContext context) {
+		return new SharedConnectionLifecycle(context);
 	}
 
 	@Bean

@@ -128,10 +128,13 @@ final class RedlockFactory {
 		NodeList nodes = nodes(PRIMARY, "redlock.nodes",
 				() -> ServiceConnectionDetails.join(this.context.getBeanProvider(RedlockConnectionDetails.class)));
 		DefaultRedlockBuilder builder = builder(null, nodes);
-		if (nodes.isEmpty() && this.inMemoryNodes == null) {
-			builder.node("spring.data.redis", applicationConnectionFactory());
+		if (!nodes.isEmpty() || this.inMemoryNodes != null) {
+			return create(builder);
 		}
-		return create(builder);
+		RedisConnectionFactory shared = applicationConnectionFactory();
+		DefaultRedlock redlock = create(builder.node("spring.data.redis", shared));
+		this.context.getBean(SharedConnectionLifecycle.class).beforeStopOf(shared, redlock::prepareForDisconnection);
+		return redlock;
 	}
 
 	/** Create the client for an entry of {@code redlock.sets}. */

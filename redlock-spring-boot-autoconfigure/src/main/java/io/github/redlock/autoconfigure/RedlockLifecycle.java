@@ -26,7 +26,8 @@ import org.springframework.context.SmartLifecycle;
  * servers, schedulers and message listeners, because those components may call locked
  * methods. It is stopped before the Redis connection factories, which are in lifecycle
  * phase 0. Callers that are still waiting for a lock do not delay shutdown; they fail
- * when the client is closed.
+ * when the client or its {@linkplain SharedConnectionLifecycle shared connection} is
+ * closed.
  * <p>
  * If the context is stopped or paused instead of closed, this bean does not wait, and
  * held locks remain valid. In a stopped context, the Redis connections are closed as soon
@@ -47,11 +48,15 @@ final class RedlockLifecycle implements SmartLifecycle {
 
 	private final RedlockFactory factory;
 
+	private final SharedConnectionLifecycle sharedConnection;
+
 	private volatile boolean running;
 
-	RedlockLifecycle(ConfigurableApplicationContext context, RedlockFactory factory) {
+	RedlockLifecycle(ConfigurableApplicationContext context, RedlockFactory factory,
+			SharedConnectionLifecycle sharedConnection) {
 		this.context = context;
 		this.factory = factory;
+		this.sharedConnection = sharedConnection;
 	}
 
 	@Override
@@ -80,6 +85,7 @@ final class RedlockLifecycle implements SmartLifecycle {
 			callback.run();
 			return;
 		}
+		this.sharedConnection.dependOnFactory();
 		Collection<DefaultRedlock> redlocks = this.factory.allClients();
 		logHeld(redlocks.stream().flatMap((redlock) -> redlock.held().stream()).toList());
 		CompletableFuture<?>[] released = redlocks.stream()

@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ActiveLocks {
 
+	private static final String CLOSED = "the Redlock is closed";
+
 	/**
 	 * Numbers the entries, so that they are listed and ended in the order of their start.
 	 */
@@ -56,7 +58,10 @@ public final class ActiveLocks {
 
 	private final Executor executor;
 
-	private volatile boolean closed;
+	/**
+	 * The failure of all further acquisitions, or {@code null} while locks are granted.
+	 */
+	private volatile @Nullable AcquisitionFailure closed;
 
 	private volatile boolean abandoning;
 
@@ -90,8 +95,9 @@ public final class ActiveLocks {
 
 	void began(Waiter acquisition) {
 		this.waiting.put(acquisition, this.sequence.incrementAndGet());
-		if (this.closed) {
-			end(acquisition);
+		AcquisitionFailure failure = this.closed;
+		if (failure != null) {
+			acquisition.abort(failure.reason(), failure.detail());
 		}
 	}
 
@@ -150,7 +156,7 @@ public final class ActiveLocks {
 
 	/** Return whether new acquisitions fail, because the client is closing. */
 	boolean isClosed() {
-		return this.closed;
+		return this.closed != null;
 	}
 
 	public int countHeld() {
@@ -187,8 +193,25 @@ public final class ActiveLocks {
 	 * Fail all waiting callers, and wait up to the timeout for held locks to be released.
 	 */
 	public void drain(Duration timeout) {
-		this.closed = true;
-		waiting().forEach(ActiveLocks::end);
+		stopGranting(Reason.CLOSED, CLOSED);
+		awaitReleases(timeout);
+	}
+
+	/**
+	 * Fail all later callers for the given reason. Those that are already waiting fail as
+	 * closed, because a policy for outages could otherwise run all of them beside the
+	 * holder for which they wait.
+	 * @return whether a caller was waiting
+	 */
+	public boolean stopGranting(Reason reason, String detail) {
+		this.closed = new AcquisitionFailure(reason, detail);
+		List<Waiter> waiters = waiting();
+		waiters.forEach((waiter) -> waiter.abort(Reason.CLOSED, CLOSED));
+		return !waiters.isEmpty();
+	}
+
+	/** Wait up to the timeout for held locks to be released. */
+	public void awaitReleases(Duration timeout) {
 		try {
 			if (!timeout.isZero() && !isEmpty(this.held)) {
 				whenReleased().get(Nanos.of(timeout), TimeUnit.NANOSECONDS);
@@ -207,10 +230,6 @@ public final class ActiveLocks {
 		drain(Duration.ZERO);
 		this.abandoning = true;
 		held().forEach(Holder::abandon);
-	}
-
-	private static void end(Waiter acquisition) {
-		acquisition.abort(Reason.CLOSED, "the Redlock is closed");
 	}
 
 	/**

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.concurrent.TimeSource;
 import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
@@ -23,6 +24,7 @@ import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.Mockito.mock;
 
 /** Tests for {@link ActiveLocks}. */
@@ -64,6 +66,19 @@ class ActiveLocksTests {
 		assertThat(second).isCompletedWithValueMatching(LockHandle::isValid);
 		second.join().close();
 		assertThat(cluster.holding("a")).isZero();
+	}
+
+	@Test
+	void attemptInFlightIsUndoneBeforeDisconnectionAndIsNotAnOutage() {
+		FakeCluster cluster = new FakeCluster(1);
+		DefaultRedlock redlock = cluster.client();
+		cluster.node(0).latency(Duration.ofMillis(10), Duration.ofMillis(10));
+		CompletableFuture<LockHandle> waiter = redlock.acquireAsync("a");
+		cluster.time().advance(Duration.ofMillis(15));
+		assertThat(cluster.holding("a")).isOne();
+		redlock.prepareForDisconnection();
+		assertThat(cluster.holding("a")).isZero();
+		assertThatThrownBy(waiter::join).hasCauseExactlyInstanceOf(LockNotAcquiredException.class);
 	}
 
 	@Test
