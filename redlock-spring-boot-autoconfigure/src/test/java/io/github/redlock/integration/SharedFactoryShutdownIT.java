@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
+import ch.qos.logback.classic.Level;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.NoQuorumException;
@@ -17,6 +18,7 @@ import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockBuilderCustomizer;
 import io.github.redlock.support.AutoCloseExtension;
+import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.RedisSentinel;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.SentinelProcess;
@@ -44,7 +46,8 @@ class SharedFactoryShutdownIT {
 
 	private final RedisServer server = this.opened.add(new RedisServer());
 
-	private final AnnotationConfigApplicationContext context = this.opened.add(new AnnotationConfigApplicationContext());
+	private final AnnotationConfigApplicationContext context = this.opened
+		.add(new AnnotationConfigApplicationContext());
 
 	private LettuceConnectionFactory factory = new LettuceConnectionFactory("127.0.0.1", this.server.port());
 
@@ -62,10 +65,13 @@ class SharedFactoryShutdownIT {
 		return this.redlock.acquire("once", WAIT).release();
 	}
 
-	/** Add a component that runs an action when it stops, and return the action's result. */
+	/**
+	 * Add a component that runs an action when it stops, and return the action's result.
+	 */
 	private <T> CompletableFuture<T> whenStopping(int phase, Supplier<T> action, String... dependencies) {
 		CompletableFuture<T> result = new CompletableFuture<>();
-		this.context.registerBean("component" + phase, Stopping.class, () -> new Stopping(phase, () -> result.completeAsync(action, Runnable::run)),
+		this.context.registerBean("component" + phase, Stopping.class,
+				() -> new Stopping(phase, () -> result.completeAsync(action, Runnable::run)),
 				(definition) -> definition.setDependsOn(dependencies));
 		return result;
 	}
@@ -83,7 +89,8 @@ class SharedFactoryShutdownIT {
 
 	@Test
 	void longTaskKeepsItsLockWhileLateCallerIsRejected() {
-		this.context.registerBean(RedlockBuilderCustomizer.class, () -> (set, builder) -> builder.closeTimeout(Duration.ofMillis(10)));
+		this.context.registerBean(RedlockBuilderCustomizer.class,
+				() -> (set, builder) -> builder.closeTimeout(Duration.ofMillis(10)));
 		CompletableFuture<LockHandle> lock = whenStopping(50, () -> this.redlock.acquire("a"));
 		CompletableFuture<Boolean> valid = whenStopping(-1, () -> lock.join().isValid());
 		CompletableFuture<Throwable> late = whenStopping(-2, () -> catchThrowable(this::lockOnce));
@@ -106,6 +113,12 @@ class SharedFactoryShutdownIT {
 	}
 
 	@Test
+	void closesConnectionOnlyOnce() {
+		start();
+		assertThat(LogCapture.during("io.lettuce", Level.WARN, this.context::close)).isEmpty();
+	}
+
+	@Test
 	void restartedContextCanStillLock() {
 		start();
 		this.context.stop();
@@ -116,7 +129,8 @@ class SharedFactoryShutdownIT {
 	@Test
 	void locksOutliveFactoryForSentinel() {
 		SentinelProcess sentinel = this.opened.add(new SentinelProcess(this.server.port()));
-		this.factory = new LettuceConnectionFactory(new RedisSentinelConfiguration(RedisSentinel.MASTER, Set.of("127.0.0.1:" + sentinel.port())));
+		this.factory = new LettuceConnectionFactory(
+				new RedisSentinelConfiguration(RedisSentinel.MASTER, Set.of("127.0.0.1:" + sentinel.port())));
 		CompletableFuture<Boolean> late = whenStopping(-1, this::lockOnce);
 		start();
 		this.context.close();

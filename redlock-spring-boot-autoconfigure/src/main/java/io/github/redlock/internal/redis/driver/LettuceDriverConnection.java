@@ -295,7 +295,9 @@ final class LettuceDriverConnection extends SpringDataConnection {
 	public void close() {
 		failUnread();
 		socket().ifPresent((socket) -> socket.removeListener(this.listener));
-		if (this.own != null) {
+		// A stopped factory has closed the connection, and Lettuce warns about a second
+		// close.
+		if (this.own != null && !(this.own instanceof RedisChannelHandler<?, ?> handler && handler.isClosed())) {
 			CompletableFuture<Void> unused = this.own.closeAsync();
 		}
 		super.close();
