@@ -55,7 +55,9 @@ run() {
 	matched=1
 	local log="$PWD/target/logs/${label//[^A-Za-z0-9.-]/_}.log" versions=$PWD/target/versions
 	rm -f "$versions"
-	local options=("-Dspring-boot.version=$boot" "-DargLine=-Dversions.file=$versions${server:+ -Dredis.server=$server}")
+	# As in the main build, the test JVMs are too short-lived to benefit from the optimizing compiler.
+	local jvm="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dversions.file=$versions"
+	local options=("-Dspring-boot.version=$boot" "-DargLine=$jvm${server:+ -Dredis.server=$server}")
 	case $kind in
 		bare) options+=(-Dbare) ;;
 		nodes) options+=(-Pnodes) ;;
