@@ -10,6 +10,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,12 @@ public final class LockAnnotations {
 		.toList();
 
 	private static final Map<Class<?>, Boolean> ANNOTATED_TYPES = new ConcurrentReferenceHashMap<>();
+
+	/**
+	 * The result depends only on the class, so all contexts can share it. As in Spring's
+	 * own caches, the entries are soft references, so a class loader can be collected.
+	 */
+	private static final Map<Class<?>, Set<Method>> LOCKED_METHODS = new ConcurrentReferenceHashMap<>();
 
 	private LockAnnotations() {
 	}
@@ -89,8 +96,12 @@ public final class LockAnnotations {
 	 */
 	public static Set<Method> lockedMethods(Class<?> type) {
 		return (isCandidate(type) && hasAnnotations(type))
-				? MethodIntrospector.selectMethods(type, (MethodFilter) (method) -> !find(method, type).isEmpty())
-				: Set.of();
+				? LOCKED_METHODS.computeIfAbsent(type, LockAnnotations::selectLockedMethods) : Set.of();
+	}
+
+	private static Set<Method> selectLockedMethods(Class<?> type) {
+		return Collections.unmodifiableSet(
+				MethodIntrospector.selectMethods(type, (MethodFilter) (method) -> !find(method, type).isEmpty()));
 	}
 
 	/**

@@ -183,14 +183,11 @@ enum ResultKind {
 
 	/**
 	 * Return whether a type is assignable to any of the named types. The named types may
-	 * be absent from the classpath.
+	 * be absent, and are not loaded, because a search of the whole classpath is slow.
 	 */
-	private static boolean isAssignableToAny(List<String> typeNames, Class<?> type) {
-		ClassLoader classLoader = (type.getClassLoader() != null) ? type.getClassLoader()
-				: ResultKind.class.getClassLoader();
-		return typeNames.stream()
-			.filter((name) -> ClassUtils.isPresent(name, classLoader))
-			.anyMatch((name) -> ClassUtils.resolveClassName(name, classLoader).isAssignableFrom(type));
+	private static boolean isAssignableToAny(List<String> typeNames, @Nullable Class<?> type) {
+		return type != null && (typeNames.contains(type.getName()) || isAssignableToAny(typeNames, type.getSuperclass())
+				|| Stream.of(type.getInterfaces()).anyMatch((each) -> isAssignableToAny(typeNames, each)));
 	}
 
 	/**

@@ -29,6 +29,26 @@ class DistributedLockAdvisorTests {
 			.containsExactly(advisor.getAdvice());
 	}
 
+	@Test
+	void advisorsOfDifferentContextsShareTheProxyClass() {
+		assertThat(lockedProxy()).hasSameClassAs(lockedProxy());
+	}
+
+	private static Object lockedProxy() {
+		ProxyFactory proxy = new ProxyFactory(new Locked());
+		proxy.addAdvisor(
+				new DistributedLockAdvisor(() -> mock(Redlock.class), new DefaultListableBeanFactory(), List::of));
+		return proxy.getProxy();
+	}
+
+	static class Locked {
+
+		@DistributedLock
+		void run() {
+		}
+
+	}
+
 	interface Introduced {
 
 		@DistributedLock
