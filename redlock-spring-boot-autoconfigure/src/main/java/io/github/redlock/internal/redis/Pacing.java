@@ -13,7 +13,13 @@ import io.github.redlock.internal.concurrent.Nanos;
  * <p>
  * The interval between batches is a fraction of the shortest recent round trip, plus the
  * time by which the latest round trip was longer. That additional time shows that the
- * client or the server is busy. All times are in nanoseconds. Not thread-safe.
+ * client or the server is busy.
+ * <p>
+ * A {@code WAIT} command blocks the connection, so a batch that is sent too soon after it
+ * only queues on the server, where its own {@code WAIT} adds to the delay. Such commands
+ * therefore have their own interval, which includes the time that the replicas need.
+ * <p>
+ * All times are in nanoseconds. Not thread-safe.
  */
 final class Pacing {
 
@@ -28,23 +34,33 @@ final class Pacing {
 
 	private long interval = MIN_INTERVAL;
 
+	private long intervalAfterWait = MIN_INTERVAL;
+
 	private long lastSentAt;
 
 	void recordBatch(long now) {
 		this.lastSentAt = now;
 	}
 
-	void recordRoundTrip(long roundTrip) {
-		this.shortestRoundTrip = Math.min(roundTrip, this.shortestRoundTrip + this.shortestRoundTrip / GROWTH_DIVISOR);
+	void recordRoundTrip(long roundTrip, boolean waited) {
+		// The delay of the replicas must not be mistaken for a slower network.
+		long growth = waited ? 0 : this.shortestRoundTrip / GROWTH_DIVISOR;
+		this.shortestRoundTrip = Math.min(roundTrip, this.shortestRoundTrip + growth);
 		long busy = roundTrip - this.shortestRoundTrip;
-		this.interval = Math.max(this.shortestRoundTrip / BATCHES_PER_ROUND_TRIP + busy, MIN_INTERVAL);
+		long next = Math.max(this.shortestRoundTrip / BATCHES_PER_ROUND_TRIP + busy, MIN_INTERVAL);
+		if (waited) {
+			this.intervalAfterWait = next;
+		}
+		else {
+			this.interval = next;
+		}
 	}
 
 	/**
 	 * Return the time until the next batch is due, which is negative if it is overdue.
 	 */
-	long delay(long now) {
-		return this.interval - (now - this.lastSentAt);
+	long delay(long now, boolean afterWait) {
+		return (afterWait ? this.intervalAfterWait : this.interval) - (now - this.lastSentAt);
 	}
 
 }

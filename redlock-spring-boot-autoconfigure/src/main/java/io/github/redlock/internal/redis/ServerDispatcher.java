@@ -263,7 +263,7 @@ final class ServerDispatcher implements Dispatcher {
 				|| !own.canSendAhead()) {
 			return pause(Long.MAX_VALUE);
 		}
-		long delay = this.pacing.delay(this.clock.getAsLong());
+		long delay = this.pacing.delay(this.clock.getAsLong(), this.waits.get() > 0);
 		return (delay > 0 && this.pipeline.queueLength() < Pipeline.MAX_BATCH) ? pause(delay) : takeBatch(own);
 	}
 
@@ -336,7 +336,7 @@ final class ServerDispatcher implements Dispatcher {
 					this.waits.decrementAndGet();
 					this.allowedWaits = (now - flight.sentAt <= FAST_WAIT_NANOS) ? MAX_WAITS_IN_FLIGHT : 1;
 				}
-				this.pacing.recordRoundTrip(now - flight.sentAt);
+				this.pacing.recordRoundTrip(now - flight.sentAt, flight.waits);
 			}
 			this.releases.addAll(outcomes, now);
 			if (this.replicas.nextWait() == null || (failure == null && flight.waits && !open.isUnreplicated())) {
