@@ -30,8 +30,9 @@ public interface LockNode extends AutoCloseable {
 	 * Send a request without waiting for the response. Rejections and failures are
 	 * reported as a {@link Vote} and are never thrown.
 	 * <p>
-	 * Requests run atomically and in the order in which they were sent, so a release
-	 * never overtakes the acquisition that it undoes.
+	 * Requests run atomically. Requests that share a key run in the order in which they
+	 * were sent. A release may overtake only requests with which it shares no key, and so
+	 * never the acquisition that it undoes.
 	 * @param callback receives the vote exactly once, on any thread and possibly before
 	 * this method returns. An exception thrown by the callback must not affect other
 	 * requests

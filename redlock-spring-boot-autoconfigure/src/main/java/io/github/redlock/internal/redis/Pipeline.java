@@ -7,8 +7,10 @@ package io.github.redlock.internal.redis;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
@@ -120,10 +122,15 @@ final class Pipeline {
 	 * none of the waiting calls may be sent.
 	 * @param rejection the failure for calls that require a usable server, or
 	 * {@code null} if the server is usable
+	 * @param releasesFirst whether to begin with invocations that contain only releases,
+	 * so that their replies need not wait for the replicas
 	 */
-	List<Invocation> nextBatch(Vote.@Nullable Failed rejection, List<Outcome> outcomes) {
+	List<Invocation> nextBatch(Vote.@Nullable Failed rejection, boolean releasesFirst, List<Outcome> outcomes) {
 		if (rejection != null) {
 			requeueReplays();
+		}
+		if (releasesFirst && this.queued.size() > 1) {
+			advanceReleases();
 		}
 		List<Invocation> batch = new ArrayList<>();
 		int limit = this.callsInFlight + MAX_BATCH;
@@ -141,7 +148,8 @@ final class Pipeline {
 				continue;
 			}
 			this.callsInFlight++;
-			if (last == null || this.target != Target.MERGED_REQUESTS || !last.merge(call)) {
+			if (last == null || this.target != Target.MERGED_REQUESTS
+					|| (releasesFirst && call.requiresReplicas() && !last.requiresReplicas()) || !last.merge(call)) {
 				last = new Invocation(call, ++this.invocations);
 				batch.add(last);
 			}
@@ -154,12 +162,36 @@ final class Pipeline {
 		return batch;
 	}
 
+	/**
+	 * Move the releases among the next calls to the head of the queue. A release never
+	 * overtakes a call with which it shares a key.
+	 */
+	private void advanceReleases() {
+		List<ScriptCall> releases = new ArrayList<>();
+		Set<String> overtaken = new HashSet<>();
+		Iterator<ScriptCall> calls = this.queued.iterator();
+		for (int i = 0; i < MAX_BATCH && calls.hasNext(); i++) {
+			ScriptCall call = calls.next();
+			if (call.isRelease() && Collections.disjoint(overtaken, call.keys())) {
+				releases.add(call);
+				calls.remove();
+			}
+			else {
+				overtaken.addAll(call.keys());
+			}
+		}
+		requeue(releases);
+	}
+
 	private void requeueReplays() {
 		while (hasReplays()) {
-			List<ScriptCall> calls = this.replays.removeLast().calls;
-			for (int i = calls.size() - 1; i >= 0; i--) {
-				this.queued.addFirst(calls.get(i));
-			}
+			requeue(this.replays.removeLast().calls);
+		}
+	}
+
+	private void requeue(List<ScriptCall> calls) {
+		for (int i = calls.size() - 1; i >= 0; i--) {
+			this.queued.addFirst(calls.get(i));
 		}
 	}
 

@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * A {@code WAIT} command blocks the connection, so the delays of slow replicas would add
  * up. A batch is therefore sent behind one only while the replicas are known to be fast.
  * Otherwise, the calls that arrive in the meantime share the next batch and its
- * {@code WAIT} command.
+ * {@code WAIT} command. The releases of a batch are written ahead of its other calls, as
+ * a flight of their own, because their replies do not depend on the replicas.
  * <p>
  * An idle connection is pinged regularly, so that new replicas are counted, firewalls
  * keep it open, and a dropped connection is discarded before it is needed. If a
@@ -275,37 +276,53 @@ final class ServerDispatcher implements Dispatcher {
 	private Runnable takeBatch(ServerSession open) {
 		List<Outcome> unsent = new ArrayList<>();
 		boolean replay = this.pipeline.hasReplays();
-		List<Invocation> batch = this.pipeline.nextBatch(open.rejection(), unsent);
+		Wait required = this.replicas.nextWait();
+		boolean releasesFirst = required != null && !replay && open.canSendAhead();
+		List<Invocation> batch = this.pipeline.nextBatch(open.rejection(), releasesFirst, unsent);
 		long now = this.clock.getAsLong();
 		this.pacing.recordBatch(now);
 		this.lastBatchAt = now;
 		this.writing = !batch.isEmpty();
-		Wait required = this.writing ? this.replicas.nextWait() : null;
-		boolean needsWait = required != null
-				&& (this.releases.nanosUntilDue(now) <= 0 || batch.stream().anyMatch(Invocation::requiresReplicas));
+		int independent = countIndependentOfReplicas(batch);
+		boolean needsWait = independent < batch.size() || (this.writing && this.releases.nanosUntilDue(now) <= 0);
 		Wait wait = needsWait ? required : null;
 		if (wait != null) {
 			this.waits.incrementAndGet();
 		}
+		int ahead = (releasesFirst && independent < batch.size()) ? independent : 0;
 		this.linger = false;
 		return () -> {
 			if (replay) {
 				this.listener.onProgress();
 			}
 			if (!batch.isEmpty()) {
-				register(open, new Flight(now, wait != null, open.send(batch, wait)));
+				List<Flight> written = new ArrayList<>(2);
+				if (ahead > 0) {
+					written.add(new Flight(now, false, open.send(batch.subList(0, ahead), null)));
+				}
+				written.add(new Flight(now, wait != null, open.send(batch.subList(ahead, batch.size()), wait)));
+				register(open, written);
 			}
 			deliver(unsent);
 		};
 	}
 
-	private void register(ServerSession open, Flight flight) {
+	/** Return the number of invocations before the first that requires replicas. */
+	private static int countIndependentOfReplicas(List<Invocation> batch) {
+		int count = 0;
+		while (count < batch.size() && !batch.get(count).requiresReplicas()) {
+			count++;
+		}
+		return count;
+	}
+
+	private void register(ServerSession open, List<Flight> written) {
 		boolean abandoned = locked(() -> {
 			if (this.session != open) {
 				return true;
 			}
 			this.writing = false;
-			this.flights.add(flight);
+			this.flights.addAll(written);
 			wakeDispatcher();
 			return false;
 		});

@@ -6,7 +6,9 @@
 package io.github.redlock.internal.redis;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 import io.github.redlock.internal.redis.script.Invocation;
@@ -23,6 +25,14 @@ import org.springframework.data.redis.connection.ClusterSlotHashUtil;
 public abstract class BatchingLockNode extends ScriptLockNode {
 
 	private final Pipeline pipeline = new Pipeline();
+
+	/** The position at which each call was queued, until it is first sent. */
+	private final Map<ScriptCall, Long> positions = new HashMap<>();
+
+	/** For each key, the position of the latest call that was sent. */
+	private final Map<String, Long> latest = new HashMap<>();
+
+	private long queued;
 
 	protected BatchingLockNode(String name, String keyPrefix) {
 		super(name, new LockKeys(keyPrefix));
@@ -43,8 +53,12 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 	/** Decide whether to send the queued calls although a batch is in flight. */
 	protected abstract boolean sendsAhead();
 
+	/** Report that a call has overtaken an earlier one for the given key. */
+	protected abstract void overtaken(String key);
+
 	@Override
 	void send(ScriptCall call) {
+		this.positions.put(call, this.queued++);
 		this.pipeline.add(call);
 		sendNext();
 	}
@@ -54,11 +68,26 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 			List<Pipeline.Outcome> unsent = new ArrayList<>();
 			boolean replay = this.pipeline.hasReplays();
 			boolean overlapping = this.pipeline.hasInFlight();
-			List<Invocation> invocations = this.pipeline.nextBatch(null, unsent);
+			// Cover both orders: that for a server with replicas, and that for one
+			// without.
+			boolean releasesFirst = overlapping && !replay;
+			List<Invocation> invocations = this.pipeline.nextBatch(null, releasesFirst, unsent);
 			if (!invocations.isEmpty()) {
+				invocations.forEach((invocation) -> invocation.calls.forEach(this::checkOrder));
 				send(new Batch(invocations, replay, overlapping));
 			}
 			unsent.forEach(Pipeline.Outcome::deliver);
+		}
+	}
+
+	private void checkOrder(ScriptCall call) {
+		Long position = this.positions.remove(call);
+		if (position != null) {
+			for (String key : call.keys()) {
+				if (this.latest.merge(key, position, Math::max) > position) {
+					overtaken(key);
+				}
+			}
 		}
 	}
 

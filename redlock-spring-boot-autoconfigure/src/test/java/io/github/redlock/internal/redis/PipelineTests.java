@@ -197,6 +197,21 @@ class PipelineTests {
 	}
 
 	@Test
+	void releaseOvertakesOnlyRequestsForOtherKeys() {
+		add(LockCommand.ACQUIRE, "held");
+		answer(nextBatch());
+		add(LockCommand.ACQUIRE, "a");
+		add(LockCommand.RELEASE, "a");
+		add(LockCommand.RELEASE, "held");
+		List<Invocation> batch = this.pipeline.nextBatch(null, true, this.outcomes);
+		assertThat(batch).map((invocation) -> invocation.calls.size()).containsExactly(1, 2);
+		assertThat(batch).map(Invocation::requiresReplicas).containsExactly(false, true);
+		answer(batch);
+		assertThat(this.votes).hasSize(4).containsOnly(GRANTED);
+		assertThat(this.server.get("a")).isNull();
+	}
+
+	@Test
 	void expiredRequestIsNotSent() {
 		this.pipeline
 			.add(new VoteCall(new LockKeys(""), new LockMessage(LockCommand.ACQUIRE, request("a")), new VoteCallback() {
@@ -251,7 +266,7 @@ class PipelineTests {
 	}
 
 	private List<Invocation> nextBatch() {
-		return this.pipeline.nextBatch(null, this.outcomes);
+		return this.pipeline.nextBatch(null, false, this.outcomes);
 	}
 
 	private List<Object> execute(List<Invocation> batch) {

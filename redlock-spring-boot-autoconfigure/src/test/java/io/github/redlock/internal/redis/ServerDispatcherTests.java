@@ -139,6 +139,31 @@ class ServerDispatcherTests {
 		assertThat(this.unreplicated).hasValue(reported);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "1, 0", "0, 1" })
+	void releaseDoesNotShareTheWaitOfAnAcquisition(long acknowledgments, int reported) throws Exception {
+		waitForOneReplica();
+		send(LockCommand.ACQUIRE);
+		SentBatch first = this.sent.take();
+		CompletableFuture<Vote> acquired = send(LockCommand.ACQUIRE, "b");
+		CompletableFuture<Vote> released = send(LockCommand.RELEASE);
+		first.grant();
+		SentBatch release = this.sent.take();
+		SentBatch acquisition = this.sent.take();
+		assertThat(List.of(release.waits, acquisition.waits)).containsExactly(false, true);
+		release.grant();
+		assertThat(released.join()).isEqualTo(GRANTED);
+		assertThat(acquired).isNotDone();
+		acquisition.grant(acknowledgments);
+		if (reported > 0) {
+			SentBatch onNewConnection = this.sent.take();
+			assertThat(acquired).isNotDone();
+			onNewConnection.grant();
+		}
+		assertThat(acquired.join()).isEqualTo(GRANTED);
+		assertThat(this.unreplicated).hasValue(reported);
+	}
+
 	@Test
 	void reportsUnacknowledgedReleaseWhenItsConnectionFails() throws Exception {
 		waitForOneReplica();
@@ -274,7 +299,11 @@ class ServerDispatcherTests {
 	}
 
 	private CompletableFuture<Vote> send(LockCommand command) {
-		LockRequest request = new LockRequest(List.of("a"), "v", Duration.ofSeconds(1), 1);
+		return send(command, "a");
+	}
+
+	private CompletableFuture<Vote> send(LockCommand command, String resource) {
+		LockRequest request = new LockRequest(List.of(resource), "v", Duration.ofSeconds(1), 1);
 		CompletableFuture<Vote> vote = new CompletableFuture<>();
 		this.dispatcher.send(new VoteCall(new LockKeys(""), new LockMessage(command, request), new VoteCallback() {
 

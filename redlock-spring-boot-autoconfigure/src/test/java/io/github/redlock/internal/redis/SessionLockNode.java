@@ -108,7 +108,7 @@ public final class SessionLockNode extends ScriptLockNode {
 			return;
 		}
 		List<Pipeline.Outcome> unsent = new ArrayList<>();
-		List<Invocation> batch = this.pipeline.nextBatch(this.session.rejection(), unsent);
+		List<Invocation> batch = this.pipeline.nextBatch(this.session.rejection(), true, unsent);
 		if (!batch.isEmpty()) {
 			Wait wait = batch.stream().anyMatch(Invocation::requiresReplicas) ? this.replicas.nextWait() : null;
 			this.waiting = wait != null;
