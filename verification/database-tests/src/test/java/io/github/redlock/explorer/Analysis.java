@@ -181,6 +181,7 @@ final class Analysis {
 			begin(block, State.WRITABLE);
 			return;
 		}
+		noteIf(this.current.readOnly, Trait.READ_ONLY_SAVEPOINT);
 		Set<String> heldBefore = Set.copyOf(this.current.held);
 		walk(block.body());
 		if (block.fails() && this.current.isWritable()) {
@@ -255,6 +256,8 @@ final class Analysis {
 
 		private final List<Step> callbacks = new ArrayList<>();
 
+		private final boolean readOnly;
+
 		private State state;
 
 		private boolean acceptsCallbacks;
@@ -263,6 +266,7 @@ final class Analysis {
 		private boolean refused;
 
 		private Transaction(State state) {
+			this.readOnly = state == State.READ_ONLY;
 			this.state = state;
 			this.acceptsCallbacks = state != State.ABSENT;
 		}

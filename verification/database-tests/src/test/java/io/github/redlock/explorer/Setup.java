@@ -44,9 +44,13 @@ record Setup(Database database, Set<Option> options) {
 	}
 
 	/**
-	 * Return whether the program can run. The JPA transaction manager has no savepoints.
+	 * Return whether the program can run. The JPA transaction manager has no savepoints,
+	 * and Connector/J rejects them on a read-only connection.
 	 */
 	boolean supports(Program program) {
+		if (this.database == Database.MYSQL && Analysis.of(program).contains(Trait.READ_ONLY_SAVEPOINT)) {
+			return false;
+		}
 		return !has(Option.JPA) || !program.has(Word.NESTED);
 	}
 

@@ -46,6 +46,9 @@ enum Trait {
 	 */
 	SUSPENDING_TEMPLATE,
 
+	/** A {@code NESTED} block sets a savepoint in a read-only transaction. */
+	READ_ONLY_SAVEPOINT,
+
 	/** A handle is released while a transaction that it has fenced is still open. */
 	HANDLE_RELEASED_BEFORE_COMMIT
 
