@@ -38,7 +38,8 @@ enum Cost {
 
 	/**
 	 * The snapshot lacks the opponent's commit. It was taken before the lock or, on
-	 * PostgreSQL and H2, before the wait for a former holder.
+	 * PostgreSQL and H2, before the wait for a former holder. After a lost key, that
+	 * holder can also commit while the library fences another resource first.
 	 */
 	STALE_SNAPSHOT,
 
@@ -95,7 +96,10 @@ enum Cost {
 		boolean snapshots = run.setup().asSeenBy(actor.program).hasSnapshots();
 		boolean stale = snapshots
 				&& is(error, OptimisticLockingFailureException.class, "The snapshot of this transaction");
-		boolean waitedWithSnapshot = snapshots && run.has(Event.WAIT_FOR_ROW) && !run.setup().database().usesInnoDb();
+		boolean fencesOtherResource = run.has(Event.LOST_KEY)
+				&& actor.program.allSteps().flatMap((step) -> step.resources().stream()).distinct().count() > 1;
+		boolean snapshotPrecedesRow = snapshots && !run.setup().database().usesInnoDb()
+				&& (run.has(Event.WAIT_FOR_ROW) || fencesOtherResource);
 		return switch (this) {
 			case LOCK_IS_HELD -> run.has(Event.CONTENTION)
 					&& (error instanceof LockContentionException || error instanceof Actor.LockIsHeld);
@@ -104,11 +108,11 @@ enum Cost {
 			case REFUSAL -> (actor.has(Trait.LOCK_FROM_SUSPENSION) || followsError)
 					&& is(error, IllegalStateException.class, "while this transaction was suspended");
 			case STALE_SNAPSHOT ->
-				stale && !run.scenario.isAlone() && (actor.has(Trait.LOCK_INSIDE_TRANSACTION) || waitedWithSnapshot);
+				stale && !run.scenario.isAlone() && (actor.has(Trait.LOCK_INSIDE_TRANSACTION) || snapshotPrecedesRow);
 			case OWN_INNER_COMMIT -> stale && actor.has(Trait.LOCK_AFTER_INNER_COMMIT);
 			case ENDED_EARLY -> (actor.program.has(Word.DEADLOCK) || actor.has(Trait.DDL_IN_LOCKED_TRANSACTION))
 					&& isFromCheckOfRow(error, run.setup());
-			case ABORTED_TEMPLATE -> waitedWithSnapshot && actor.has(Trait.SUSPENDING_TEMPLATE) && isAborted(error);
+			case ABORTED_TEMPLATE -> snapshotPrecedesRow && actor.has(Trait.SUSPENDING_TEMPLATE) && isAborted(error);
 			case CONTINUED_AFTER_ERROR -> (followsError || actor.program.has(Word.DEADLOCK))
 					&& (isAborted(error) || error instanceof UnexpectedRollbackException);
 			case CALLBACK_DURING_ROLLBACK -> actor.journal.errorsDuringRollback.contains(error)
