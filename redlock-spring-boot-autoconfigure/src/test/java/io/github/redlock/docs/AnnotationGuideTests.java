@@ -157,8 +157,8 @@ class AnnotationGuideTests {
 
 	@Test
 	void locksSeveralKeysTogether() {
-		this.examples.transfer("a", "b", 5);
-		assertThat(this.recorder.resources).containsExactly("account:a", "account:b");
+		this.examples.transfer(1, 2, 5);
+		assertThat(this.recorder.resources).containsExactly("account:1", "account:2");
 	}
 
 	@Test
@@ -220,7 +220,7 @@ class AnnotationGuideTests {
 		}
 
 		@DistributedLock(name = "account", key = { "#from", "#to" })
-		public void transfer(String from, String to, long amount) {
+		public void transfer(long from, long to, long amount) {
 			this.accounts.move(from, to, amount);
 		}
 
@@ -294,7 +294,7 @@ class AnnotationGuideTests {
 			this.afterCharge.run();
 		}
 
-		void move(String from, String to, long amount) {
+		void move(long from, long to, long amount) {
 			this.resources.addAll(CurrentLock.get().resources());
 		}
 
