@@ -71,7 +71,8 @@ public @interface ScheduledLock {
 	 * <ul>
 	 * <li>For a fixed rate or delay, use 95% of the interval, such as {@code 285s} for
 	 * five minutes. Each instance counts from its own startup, so with a much shorter
-	 * time, several instances run the task in each interval.</li>
+	 * time, several instances run the task in each interval. A late start can skip the
+	 * next run, so give the scheduler enough threads.</li>
 	 * <li>If a cron task calls the method directly, as in a loop over tenants, a short
 	 * time is enough, because the scheduled time is reserved.</li>
 	 * <li>If the times of a cron task cannot be reserved, for example because it calls

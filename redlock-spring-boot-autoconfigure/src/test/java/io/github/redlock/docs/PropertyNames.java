@@ -43,7 +43,8 @@ final class PropertyNames {
 	 * because it would add a data source to every test application.
 	 */
 	private static final Set<String> DATA_SOURCE = Set.of("spring.datasource.url", "spring.datasource.username",
-			"spring.datasource.password", "spring.datasource.hikari.transaction-isolation");
+			"spring.datasource.password", "spring.datasource.hikari.transaction-isolation",
+			"spring.datasource.hikari.connection-init-sql");
 
 	private final Map<String, Map<String, Object>> byName = new TreeMap<>();
 
