@@ -107,7 +107,7 @@ final class Analysis {
 
 	private void ddl() {
 		require(this.current.isWritable());
-		noteIf(!this.current.held.isEmpty(), Trait.DDL_IN_LOCKED_TRANSACTION);
+		noteIf(!this.current.held.isEmpty() || this.current.refused, Trait.DDL_IN_LOCKED_TRANSACTION);
 	}
 
 	private void lock(String resource) {

@@ -55,6 +55,7 @@ class ExplorerTests {
 			tx{run{new{book}}},             mysql+snapshot, false
 			lockedTx{ddl book},             mysql,          false
 			lockedTx{ddl book},             postgresql,     true
+			tx{new{lock} book ddl},         mysql,          false
 			tx{ddl run{book}},              mysql,          true
 			tx{nested!{lock} book},         mysql,          false
 			tx{nested{lock} book},          mysql,          true
