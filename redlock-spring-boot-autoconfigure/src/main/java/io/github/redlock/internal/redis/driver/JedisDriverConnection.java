@@ -152,6 +152,11 @@ final class JedisDriverConnection extends DriverConnection {
 	@Override
 	public Supplier<List<?>> send(List<Invocation> batch, @Nullable Wait wait) {
 		Connection socket = beginBatch();
+		if (socket.isBroken()) {
+			// After a failure has closed a TLS socket, Jedis would silently open another
+			// one, without selecting the database.
+			throw new ConnectionFailure("the connection failed during an earlier request", null);
+		}
 		for (Invocation invocation : batch) {
 			CommandArguments command = invocation.withSource
 					? new CommandArguments(Protocol.Command.EVAL).add(invocation.script.text())

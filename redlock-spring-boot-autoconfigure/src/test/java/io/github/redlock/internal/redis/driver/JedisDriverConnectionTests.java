@@ -7,6 +7,7 @@ package io.github.redlock.internal.redis.driver;
 
 import java.net.SocketTimeoutException;
 import java.util.List;
+import java.util.function.Supplier;
 
 import io.github.redlock.internal.redis.script.ConnectionFailure;
 import io.github.redlock.internal.redis.script.Invocation;
@@ -40,13 +41,23 @@ class JedisDriverConnectionTests {
 		assertThat(readTimesOut()).hasMessageContaining("paused").doesNotMatch(ConnectionFailure::isTimeout);
 	}
 
+	@Test
+	void sendsNothingOnBrokenSocket() {
+		given(this.socket.isBroken()).willReturn(true);
+		assertThat(catchThrowable(this::sendPing)).isInstanceOf(ConnectionFailure.class);
+	}
+
 	private Throwable readTimesOut() {
+		given(this.socket.getUnflushedObject()).willThrow(new JedisConnectionException(new SocketTimeoutException()));
+		return catchThrowable(sendPing()::get);
+	}
+
+	private Supplier<List<?>> sendPing() {
 		Jedis jedis = mock();
 		given(jedis.getConnection()).willReturn(this.socket);
-		given(this.socket.getUnflushedObject()).willThrow(new JedisConnectionException(new SocketTimeoutException()));
 		DriverConnection connection = new JedisDriverConnection("node", jedis, jedis::close, jedis::close);
 		Invocation ping = Invocation.withSource(new QueryCall(LockScript.PING, List.of()));
-		return catchThrowable(connection.send(List.of(ping), null)::get);
+		return connection.send(List.of(ping), null);
 	}
 
 }
