@@ -27,8 +27,13 @@ final class Caller {
 		return thread;
 	});
 
-	/** The real time after which a blocked thread is reported as hanging. */
-	private static final long HANG_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+	/** The real time between the checks of whether a thread is blocked. */
+	private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	/**
+	 * The real time after which a thread that is not blocked is taken to loop forever.
+	 */
+	private static final long LOOP_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
 	private final World world;
 
@@ -40,7 +45,7 @@ final class Caller {
 
 	private final Semaphore back = new Semaphore(0);
 
-	private Thread thread;
+	private volatile Thread thread;
 
 	private boolean waiting;
 
@@ -96,20 +101,35 @@ final class Caller {
 	}
 
 	/**
+	 * Return whether the thread has taken its turn and waits without having returned it.
+	 * On a busy machine, a healthy thread can also lack a processor for seconds.
+	 */
+	private boolean isBlocked() {
+		return this.turn.availablePermits() == 0 && this.thread != null
+				&& this.thread.getState() != Thread.State.RUNNABLE && this.back.availablePermits() == 0;
+	}
+
+	/**
 	 * Wait until the caller returns control to the event loop. Report a hang if the
 	 * caller blocks its real thread instead of waiting in virtual time.
 	 */
 	private void waitForReturn() {
 		boolean interrupted = false;
 		try {
-			long end = System.nanoTime() + HANG_TIMEOUT_NANOS;
+			long end = System.nanoTime() + LOOP_TIMEOUT_NANOS;
+			int blocked = 0;
 			while (true) {
 				try {
-					if (!this.back.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-						this.world.fail("hang: " + this.name + " blocks its thread");
-						this.ended = true;
+					if (this.back.tryAcquire(CHECK_INTERVAL_NANOS, TimeUnit.NANOSECONDS)) {
+						return;
 					}
-					return;
+					// One sample could show a brief wait, as for a class that is loading.
+					blocked = isBlocked() ? blocked + 1 : 0;
+					if (blocked > 1 || System.nanoTime() - end > 0) {
+						this.world.fail("hang: " + this.name + " does not return control");
+						this.ended = true;
+						return;
+					}
 				}
 				catch (InterruptedException ex) {
 					interrupted = true;
