@@ -208,9 +208,9 @@
 					<testIncludes>
 						<testInclude>io/github/redlock/database/**</testInclude>
 						<testInclude>io/github/redlock/explorer/**</testInclude>
-						<testInclude>io/github/redlock/internal/fencing/MySqlUpsertContract.java</testInclude>
-						<testInclude>io/github/redlock/internal/fencing/MySqlUpsertIT.java</testInclude>
-						<testInclude>io/github/redlock/internal/fencing/PostgreSqlRepliesTests.java</testInclude>
+						<testInclude>io/github/redlock/internal/transaction/fencing/MySqlUpsertContract.java</testInclude>
+						<testInclude>io/github/redlock/internal/transaction/fencing/MySqlUpsertIT.java</testInclude>
+						<testInclude>io/github/redlock/internal/transaction/fencing/PostgreSqlRepliesTests.java</testInclude>
 						<testInclude>org/apache/shardingsphere/**</testInclude>
 						<testInclude>io/github/redlock/support/RedisServer*.java</testInclude>
 						<testInclude>io/github/redlock/support/TlsServers.java</testInclude>

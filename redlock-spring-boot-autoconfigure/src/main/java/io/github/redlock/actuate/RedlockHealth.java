@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.github.redlock.Redlock;
-import io.github.redlock.RedlockStatus;
 import io.github.redlock.RedlockStatus.NodeStatus;
+import io.github.redlock.RedlockStatus;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.Proxies;
 

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

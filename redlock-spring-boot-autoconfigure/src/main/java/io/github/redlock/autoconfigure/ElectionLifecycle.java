@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 
 import io.github.redlock.LeaderElection;
 import io.github.redlock.internal.client.Proxies;
-import io.github.redlock.internal.election.DefaultLeaderElection;
-import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.core.options.LockRules;
+import io.github.redlock.internal.recipe.election.DefaultLeaderElection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -8,7 +8,7 @@ package io.github.redlock.autoconfigure;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockProperties.Mode;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.internal.client.memory.InMemoryNodes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

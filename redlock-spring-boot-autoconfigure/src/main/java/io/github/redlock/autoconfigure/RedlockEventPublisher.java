@@ -15,7 +15,7 @@ import io.github.redlock.event.LockAcquiredEvent;
 import io.github.redlock.event.LockExtendedEvent;
 import io.github.redlock.event.LockReleasedEvent;
 import io.github.redlock.event.RedlockEvent;
-import io.github.redlock.internal.event.EventDispatcher;
+import io.github.redlock.internal.core.event.EventDispatcher;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,7 +5,7 @@
 
 package io.github.redlock.autoconfigure;
 
-import io.github.redlock.internal.metrics.RedlockMetrics;
+import io.github.redlock.internal.client.metrics.RedlockMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;

@@ -19,10 +19,10 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.client.ProcessName;
-import io.github.redlock.internal.options.LockOverrides;
-import io.github.redlock.internal.options.LockRules;
-import io.github.redlock.internal.options.LockRules.InvalidValueException;
-import io.github.redlock.internal.options.LockRules.UnitRule;
+import io.github.redlock.internal.core.options.LockOverrides;
+import io.github.redlock.internal.core.options.LockRules.InvalidValueException;
+import io.github.redlock.internal.core.options.LockRules.UnitRule;
+import io.github.redlock.internal.core.options.LockRules;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.BindResult;

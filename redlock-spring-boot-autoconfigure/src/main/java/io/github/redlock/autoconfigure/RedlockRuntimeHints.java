@@ -5,7 +5,7 @@
 
 package io.github.redlock.autoconfigure;
 
-import io.github.redlock.internal.connection.NodeDriver;
+import io.github.redlock.internal.redis.connection.NodeDriver;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aot.hint.ExecutableMode;

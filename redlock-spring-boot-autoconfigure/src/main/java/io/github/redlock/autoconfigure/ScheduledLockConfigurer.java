@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 import io.github.redlock.internal.aop.cron.CronScheduler;
 import io.github.redlock.internal.aop.validation.DistributedLockValidator;
-import io.github.redlock.internal.concurrent.SystemTimeSource;
+import io.github.redlock.internal.core.concurrent.SystemTimeSource;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.Advisor;

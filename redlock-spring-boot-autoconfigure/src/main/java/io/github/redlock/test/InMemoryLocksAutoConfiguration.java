@@ -7,7 +7,7 @@ package io.github.redlock.test;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.internal.client.memory.InMemoryNodes;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -14,7 +14,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockException;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.internal.client.memory.InMemoryNodes;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
 import io.github.redlock.support.TestClients;

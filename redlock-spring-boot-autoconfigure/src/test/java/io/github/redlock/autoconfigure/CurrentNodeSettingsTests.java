@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.internal.connection.NodeList;
+import io.github.redlock.internal.redis.connection.NodeList;
 import io.github.redlock.support.LogCapture;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;

@@ -19,7 +19,7 @@ import io.github.redlock.RedlockStatus.ElectionStatus;
 import io.github.redlock.actuate.RedlockEndpoint;
 import io.github.redlock.event.LeaderElectedEvent;
 import io.github.redlock.event.LeaderRevokedEvent;
-import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.internal.client.memory.InMemoryNodes;
 import io.github.redlock.support.Jvm;
 import io.github.redlock.support.LogCapture;
 import io.micrometer.core.instrument.Gauge;

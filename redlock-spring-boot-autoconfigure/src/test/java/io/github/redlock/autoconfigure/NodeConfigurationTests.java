@@ -8,7 +8,7 @@ package io.github.redlock.autoconfigure;
 import java.util.Map;
 
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.core.node.LockNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

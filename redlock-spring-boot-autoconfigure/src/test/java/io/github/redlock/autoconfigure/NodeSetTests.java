@@ -17,7 +17,7 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.internal.client.memory.InMemoryNodes;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.ShortShutdown;
 import io.github.redlock.support.TestClients;

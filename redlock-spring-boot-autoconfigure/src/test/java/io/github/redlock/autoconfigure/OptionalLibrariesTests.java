@@ -8,7 +8,7 @@ package io.github.redlock.autoconfigure;
 import io.github.redlock.Redlock;
 import io.github.redlock.actuate.RedlockEndpoint;
 import io.github.redlock.actuate.RedlockHealthIndicator;
-import io.github.redlock.internal.metrics.RedlockMetrics;
+import io.github.redlock.internal.client.metrics.RedlockMetrics;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.ShortShutdown;
 import io.micrometer.core.instrument.MeterRegistry;

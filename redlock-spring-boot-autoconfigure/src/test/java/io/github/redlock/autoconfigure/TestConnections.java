@@ -12,10 +12,10 @@ import java.util.function.Supplier;
 
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
-import io.github.redlock.internal.connection.JedisDriver;
-import io.github.redlock.internal.connection.NodeConnection;
 import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.internal.redis.connection.JedisDriver;
+import io.github.redlock.internal.redis.connection.NodeConnection;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.support.TlsServers;
 

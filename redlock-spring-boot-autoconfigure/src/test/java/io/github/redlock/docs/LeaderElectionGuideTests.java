@@ -8,7 +8,7 @@ package io.github.redlock.docs;
 import io.github.redlock.LeaderElection;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.internal.client.memory.InMemoryNodes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

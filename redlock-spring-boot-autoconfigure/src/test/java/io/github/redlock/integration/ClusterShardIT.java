@@ -25,7 +25,7 @@ import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.core.node.NotificationSource;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.RedisCluster;
 import io.github.redlock.support.RedisServer;

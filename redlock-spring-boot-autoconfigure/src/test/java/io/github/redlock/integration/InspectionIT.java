@@ -23,7 +23,7 @@ import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.node.Inspectable;
+import io.github.redlock.internal.core.node.Inspectable;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.LogCapture;
@@ -283,7 +283,7 @@ class InspectionIT {
 	}
 
 	private static List<String> warningsWhileTrying(Redlock redlock, List<String> resources) {
-		return LogCapture.during("io.github.redlock.internal.lock", Level.WARN,
+		return LogCapture.during("io.github.redlock.internal.core.lock", Level.WARN,
 				() -> resources.forEach((resource) -> assertThat(redlock.tryAcquire(resource)).isEmpty()));
 	}
 

@@ -21,7 +21,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.NodeResult;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.RedisServer;

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.support.Permits;
 import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.Tag;

@@ -11,7 +11,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-import io.github.redlock.internal.concurrent.TimeSource;
+import io.github.redlock.internal.core.concurrent.TimeSource;
 
 /**
  * A thread of a simulated process that calls the blocking lock API. Each caller is backed

@@ -20,7 +20,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.NodeConflictPolicy;
 import io.github.redlock.event.NodeListConflictEvent;
-import io.github.redlock.internal.node.MembershipStore;
+import io.github.redlock.internal.core.node.MembershipStore;
 
 /**
  * Simulates rolling updates of the node list while processes acquire locks and network

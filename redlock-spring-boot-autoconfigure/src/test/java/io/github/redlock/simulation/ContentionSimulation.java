@@ -17,7 +17,7 @@ import java.util.function.LongPredicate;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
-import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.internal.redis.ImmediateLockNode;
 import io.github.redlock.simulation.Oracle.Holder;
 import io.github.redlock.support.Permits;

@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
-import io.github.redlock.internal.node.LockCommand;
-import io.github.redlock.internal.node.LockMessage;
-import io.github.redlock.internal.node.LockRequest;
-import io.github.redlock.internal.node.Ticket;
+import io.github.redlock.internal.core.node.LockCommand;
+import io.github.redlock.internal.core.node.LockMessage;
+import io.github.redlock.internal.core.node.LockRequest;
+import io.github.redlock.internal.core.node.Ticket;
 import io.github.redlock.internal.redis.ScriptedRedis;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;

@@ -27,7 +27,7 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
-import io.github.redlock.internal.node.Inspectable.Kind;
+import io.github.redlock.internal.core.node.Inspectable.Kind;
 
 /**
  * Loads a separate copy of the project with one mutant applied. The edited sources are

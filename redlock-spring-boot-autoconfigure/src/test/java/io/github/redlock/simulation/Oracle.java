@@ -26,7 +26,7 @@ import io.github.redlock.event.NodeDownEvent;
 import io.github.redlock.event.NodeUpEvent;
 import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.event.RedlockObserver;
+import io.github.redlock.internal.core.event.RedlockObserver;
 import io.github.redlock.support.Permits;
 
 import org.springframework.test.util.ReflectionTestUtils;

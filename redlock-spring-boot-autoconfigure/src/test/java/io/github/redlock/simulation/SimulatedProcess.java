@@ -20,7 +20,7 @@ import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
-import io.github.redlock.internal.concurrent.TimeSource;
+import io.github.redlock.internal.core.concurrent.TimeSource;
 import io.github.redlock.support.TestClients;
 
 /**

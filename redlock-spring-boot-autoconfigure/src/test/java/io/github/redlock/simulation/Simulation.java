@@ -31,7 +31,7 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.RedlockException;
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
-import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.simulation.Oracle.Call;
 import io.github.redlock.simulation.Oracle.Holder;
 import io.github.redlock.support.Permits;

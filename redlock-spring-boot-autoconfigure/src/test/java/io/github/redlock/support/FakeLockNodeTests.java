@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-import io.github.redlock.internal.node.LockNode;
-import io.github.redlock.internal.node.LockNodeContract;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.core.node.LockNode;
+import io.github.redlock.internal.core.node.LockNodeContract;
+import io.github.redlock.internal.core.node.Vote;
 
 /** Verifies that {@link FakeLockNode} satisfies the {@link LockNodeContract}. */
 class FakeLockNodeTests extends LockNodeContract {

@@ -9,7 +9,7 @@ import java.util.List;
 
 import io.github.redlock.autoconfigure.RedlockBuilderCustomizer;
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.internal.client.memory.InMemoryNodes;
 import org.mockito.Mockito;
 
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;

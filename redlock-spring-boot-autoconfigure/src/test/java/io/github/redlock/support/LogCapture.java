@@ -12,7 +12,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -8,7 +8,7 @@ package io.github.redlock.support;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
-import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.core.node.LockRequest;
 
 /**
  * Converts between the public {@link LockOptions} and the permit count that is sent to

@@ -11,7 +11,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
-import io.github.redlock.internal.concurrent.TimeSource;
+import io.github.redlock.internal.core.concurrent.TimeSource;
 
 /**
  * A deterministic, single-threaded {@link TimeSource}. Time passes only when a test

@@ -7,11 +7,11 @@ package io.github.redlock.support;
 
 import java.util.concurrent.CompletableFuture;
 
-import io.github.redlock.internal.node.LockCommand;
-import io.github.redlock.internal.node.LockMessage;
-import io.github.redlock.internal.node.LockNode;
-import io.github.redlock.internal.node.LockRequest;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.core.node.LockCommand;
+import io.github.redlock.internal.core.node.LockMessage;
+import io.github.redlock.internal.core.node.LockNode;
+import io.github.redlock.internal.core.node.LockRequest;
+import io.github.redlock.internal.core.node.Vote;
 
 /** Sends single requests to a node. */
 public final class Votes {

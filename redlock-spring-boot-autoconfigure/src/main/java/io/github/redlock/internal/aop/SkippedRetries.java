@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.github.redlock.annotation.LockFailurePolicy;
-import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.core.options.LockRules;
 import io.github.redlock.internal.scope.CriticalSection;
 import io.github.redlock.internal.scope.LockScope;
 import org.slf4j.Logger;

@@ -17,8 +17,8 @@ import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockRunnable;
 import io.github.redlock.Redlock;
-import io.github.redlock.internal.options.LockRules;
-import io.github.redlock.internal.options.LockSettings;
+import io.github.redlock.internal.core.options.LockRules;
+import io.github.redlock.internal.core.options.LockSettings;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -27,9 +27,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 import io.github.redlock.RedlockStatus.FailureReason;
-import io.github.redlock.internal.concurrent.BackgroundLogger;
-import io.github.redlock.internal.concurrent.DaemonThreads;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.core.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.DaemonThreads;
+import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.internal.redis.driver.ClusterConnector;
 import io.github.redlock.internal.redis.replica.ReplicaRequirement;

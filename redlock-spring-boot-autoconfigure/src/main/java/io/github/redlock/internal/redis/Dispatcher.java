@@ -8,7 +8,7 @@ package io.github.redlock.internal.redis;
 import java.time.Duration;
 import java.util.List;
 
-import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.redis.script.ScriptCall;
 
 /** Sends script calls to one node. Implementations are thread-safe. */

@@ -7,8 +7,8 @@ package io.github.redlock.internal.redis;
 
 import java.util.List;
 
-import io.github.redlock.internal.node.LockNode;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.core.node.LockNode;
+import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.script.ScriptCall;
 
 /** Receives the events of a dispatcher on its threads. Methods must not block. */

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 import io.github.redlock.RedlockStatus.FailureReason;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.script.ScriptCall;
 import io.github.redlock.internal.redis.script.ServerError;
 

@@ -16,11 +16,11 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.github.redlock.RedlockStatus.FailureReason;
-import io.github.redlock.internal.node.Inspectable;
-import io.github.redlock.internal.node.LockCommand;
-import io.github.redlock.internal.node.LockMessage;
-import io.github.redlock.internal.node.LockRequest;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.core.node.Inspectable;
+import io.github.redlock.internal.core.node.LockCommand;
+import io.github.redlock.internal.core.node.LockMessage;
+import io.github.redlock.internal.core.node.LockRequest;
+import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.LockScript;

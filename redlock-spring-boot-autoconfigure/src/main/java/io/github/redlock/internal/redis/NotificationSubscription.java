@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-import io.github.redlock.internal.concurrent.DaemonThreads;
-import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
-import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.core.concurrent.DaemonThreads;
+import io.github.redlock.internal.core.concurrent.TimeSource.Cancellable;
+import io.github.redlock.internal.core.node.NotificationSource;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.script.ServerError;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@
 
 package io.github.redlock.internal.redis;
 
-import io.github.redlock.internal.concurrent.Nanos;
+import io.github.redlock.internal.core.concurrent.Nanos;
 
 /**
  * Decides when to send the next batch while earlier batches are in flight. Small batches

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 import io.github.redlock.RedlockStatus.FailureReason;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.NodeErrors;

@@ -16,11 +16,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.github.redlock.internal.concurrent.SystemTimeSource;
-import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
-import io.github.redlock.internal.node.Inspectable;
-import io.github.redlock.internal.node.MembershipStore;
-import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.core.concurrent.SystemTimeSource;
+import io.github.redlock.internal.core.concurrent.TimeSource.Cancellable;
+import io.github.redlock.internal.core.node.Inspectable;
+import io.github.redlock.internal.core.node.MembershipStore;
+import io.github.redlock.internal.core.node.NotificationSource;
 import io.github.redlock.internal.redis.driver.ClusterConnector;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.NodeConnector;

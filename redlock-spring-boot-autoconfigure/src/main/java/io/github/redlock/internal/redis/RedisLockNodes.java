@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-import io.github.redlock.internal.concurrent.DaemonThreads;
-import io.github.redlock.internal.node.LockNode;
+import io.github.redlock.internal.core.concurrent.DaemonThreads;
+import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.internal.redis.driver.FactorySource;
 import io.github.redlock.internal.redis.driver.NodeConnector;

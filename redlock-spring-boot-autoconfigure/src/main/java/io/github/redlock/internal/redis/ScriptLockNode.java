@@ -12,11 +12,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.github.redlock.internal.node.LockMessage;
-import io.github.redlock.internal.node.LockNode;
-import io.github.redlock.internal.node.NotificationSource;
-import io.github.redlock.internal.node.Vote;
-import io.github.redlock.internal.node.VoteCallback;
+import io.github.redlock.internal.core.node.LockMessage;
+import io.github.redlock.internal.core.node.LockNode;
+import io.github.redlock.internal.core.node.NotificationSource;
+import io.github.redlock.internal.core.node.Vote;
+import io.github.redlock.internal.core.node.VoteCallback;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.QueryCall;
@@ -66,7 +66,7 @@ public abstract class ScriptLockNode implements LockNode {
 		return this.name;
 	}
 
-	/** See {@link io.github.redlock.internal.node.MembershipStore#exchange}. */
+	/** See {@link io.github.redlock.internal.core.node.MembershipStore#exchange}. */
 	public CompletionStage<List<String>> exchange(String group, String instance, String record, Duration lifetime,
 			String marker) {
 		return query(new QueryCall(LockScript.ANNOUNCE, this.keys.membershipKeys(group), instance, record,
@@ -75,14 +75,14 @@ public abstract class ScriptLockNode implements LockNode {
 	}
 
 	/**
-	 * See {@link io.github.redlock.internal.node.MembershipStore#fences}.
+	 * See {@link io.github.redlock.internal.core.node.MembershipStore#fences}.
 	 */
 	public int fences() {
 		return ClusterSlotHashUtil.SLOT_COUNT;
 	}
 
 	/**
-	 * See {@link io.github.redlock.internal.node.MembershipStore#raiseFence}.
+	 * See {@link io.github.redlock.internal.core.node.MembershipStore#raiseFence}.
 	 */
 	public CompletionStage<Long> raiseFence(int number, long token) {
 		return query(new QueryCall(LockScript.FENCE, List.of(this.keys.fenceKey(number)), Long.toString(token)))

@@ -18,8 +18,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.github.redlock.RedlockStatus.FailureReason;
-import io.github.redlock.internal.concurrent.DaemonThreads;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.core.concurrent.DaemonThreads;
+import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.Pipeline.Outcome;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.replica.ReplicaRequirement;

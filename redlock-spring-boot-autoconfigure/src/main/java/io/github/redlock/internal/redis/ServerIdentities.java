@@ -15,7 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import io.github.redlock.internal.redis.script.ServerInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

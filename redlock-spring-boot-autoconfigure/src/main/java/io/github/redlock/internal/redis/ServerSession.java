@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.RedlockStatus.FailureReason;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.NodeSettings.Topology;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.Wait;

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.github.redlock.internal.concurrent.Nanos;
+import io.github.redlock.internal.core.concurrent.Nanos;
 import io.github.redlock.internal.redis.Pipeline.Outcome;
 import io.github.redlock.internal.redis.script.ScriptCall;
 

@@ -7,10 +7,10 @@ package io.github.redlock.internal.scope;
 
 import java.util.concurrent.CompletableFuture;
 
-import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
-import io.github.redlock.internal.concurrent.Nanos;
+import io.github.redlock.internal.core.concurrent.Nanos;
 
 /**
  * Limits a wait inside a transaction to one TTL if the options set no limit. A

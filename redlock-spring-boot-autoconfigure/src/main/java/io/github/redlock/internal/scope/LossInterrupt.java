@@ -11,7 +11,7 @@ import java.util.Map;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.LockHandle;
-import io.github.redlock.internal.event.LockObservation.Work;
+import io.github.redlock.internal.core.event.LockObservation.Work;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.github.redlock.LockHandle;
-import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.core.options.LockRules;
 
 /**
  * The scopes that enclose the running code. A reactive pipeline stores an instance in its

@@ -5,7 +5,7 @@
 
 package io.github.redlock.internal.transaction;
 
-import io.github.redlock.internal.fencing.ManagedDatabase;
+import io.github.redlock.internal.transaction.fencing.ManagedDatabase;
 import org.jspecify.annotations.Nullable;
 
 /**

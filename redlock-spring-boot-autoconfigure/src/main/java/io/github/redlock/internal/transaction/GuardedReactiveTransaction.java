@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
-import io.github.redlock.internal.concurrent.TimeSource.Cancellable;
+import io.github.redlock.internal.core.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ScopeStack;

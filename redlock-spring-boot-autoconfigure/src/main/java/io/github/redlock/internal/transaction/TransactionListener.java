@@ -12,9 +12,9 @@ import java.util.WeakHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-import io.github.redlock.internal.fencing.ManagedDatabase;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ThreadScopes;
+import io.github.redlock.internal.transaction.fencing.ManagedDatabase;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.ConcurrencyFailureException;

@@ -12,8 +12,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeCluster.Recorder;
+import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.aop.framework.Advised;

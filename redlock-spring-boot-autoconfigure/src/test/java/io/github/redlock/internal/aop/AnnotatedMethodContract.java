@@ -11,8 +11,8 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.annotation.LockLossPolicy;
-import io.github.redlock.internal.scope.LockedWorkContract;
 import io.github.redlock.internal.scope.LockedWorkContract.Variant;
+import io.github.redlock.internal.scope.LockedWorkContract;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -22,8 +22,8 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeCluster.Recorder;
+import io.github.redlock.support.FakeCluster;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 

@@ -19,7 +19,7 @@ import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockMetricsAutoConfiguration;
-import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.internal.client.memory.InMemoryNodes;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.ShortShutdown;
 import io.micrometer.core.instrument.Counter;

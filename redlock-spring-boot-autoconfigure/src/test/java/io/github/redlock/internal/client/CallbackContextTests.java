@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.event.LockAcquiredEvent;
-import io.github.redlock.internal.concurrent.SystemTimeSource;
-import io.github.redlock.internal.memory.InMemoryNodes;
+import io.github.redlock.internal.client.memory.InMemoryNodes;
+import io.github.redlock.internal.core.concurrent.SystemTimeSource;
 import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -13,8 +13,8 @@ import java.util.concurrent.RejectedExecutionException;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.event.LockAcquiredEvent;
-import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeCluster.Recorder;
+import io.github.redlock.support.FakeCluster;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.node.LockNode;
-import io.github.redlock.internal.node.MembershipStore;
+import io.github.redlock.internal.core.node.LockNode;
+import io.github.redlock.internal.core.node.MembershipStore;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.RedisServer;

@@ -5,7 +5,7 @@
 
 package io.github.redlock.internal.redis;
 
-import io.github.redlock.internal.node.NotificationSource;
+import io.github.redlock.internal.core.node.NotificationSource;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.ScriptCall;

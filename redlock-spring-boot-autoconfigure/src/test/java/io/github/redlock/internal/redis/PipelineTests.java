@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.github.redlock.RedlockStatus.FailureReason;
-import io.github.redlock.internal.node.LockCommand;
-import io.github.redlock.internal.node.LockMessage;
-import io.github.redlock.internal.node.LockRequest;
-import io.github.redlock.internal.node.Vote;
-import io.github.redlock.internal.node.VoteCallback;
+import io.github.redlock.internal.core.node.LockCommand;
+import io.github.redlock.internal.core.node.LockMessage;
+import io.github.redlock.internal.core.node.LockRequest;
+import io.github.redlock.internal.core.node.Vote;
+import io.github.redlock.internal.core.node.VoteCallback;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.ScriptCall;

@@ -8,7 +8,7 @@ package io.github.redlock.internal.redis;
 import java.time.Duration;
 
 import io.github.redlock.RedlockStatus.FailureReason;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.script.ServerInfo;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Test;

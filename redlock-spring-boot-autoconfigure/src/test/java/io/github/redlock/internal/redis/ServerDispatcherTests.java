@@ -20,11 +20,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.github.redlock.RedlockStatus.FailureReason;
-import io.github.redlock.internal.node.LockCommand;
-import io.github.redlock.internal.node.LockMessage;
-import io.github.redlock.internal.node.LockRequest;
-import io.github.redlock.internal.node.Vote;
-import io.github.redlock.internal.node.VoteCallback;
+import io.github.redlock.internal.core.node.LockCommand;
+import io.github.redlock.internal.core.node.LockMessage;
+import io.github.redlock.internal.core.node.LockRequest;
+import io.github.redlock.internal.core.node.Vote;
+import io.github.redlock.internal.core.node.VoteCallback;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.SpringDataConnection;
 import io.github.redlock.internal.redis.driver.Wait;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-import io.github.redlock.internal.concurrent.TimeSource;
+import io.github.redlock.internal.core.concurrent.TimeSource;
 import io.github.redlock.internal.redis.driver.SpringDataConnection;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.replica.ReplicaRequirement;

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.autoconfigure.TestConnections;
-import io.github.redlock.internal.node.LockCommand;
-import io.github.redlock.internal.node.LockRequest;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.core.node.LockCommand;
+import io.github.redlock.internal.core.node.LockRequest;
+import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.support.TlsServers;
 import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.BeforeAll;

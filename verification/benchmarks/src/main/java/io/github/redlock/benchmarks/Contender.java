@@ -8,7 +8,7 @@ package io.github.redlock.benchmarks;
 import java.time.Duration;
 import java.util.List;
 
-import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.core.node.LockRequest;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,8 +13,8 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
-import io.github.redlock.internal.fencing.FencingTable;
-import io.github.redlock.internal.fencing.FencingTableCleanup;
+import io.github.redlock.internal.transaction.fencing.FencingTable;
+import io.github.redlock.internal.transaction.fencing.FencingTableCleanup;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.VirtualTime;

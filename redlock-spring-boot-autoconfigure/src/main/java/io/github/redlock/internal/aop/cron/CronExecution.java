@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.github.redlock.internal.reservation.Reservations;
-import io.github.redlock.internal.reservation.ScheduledTime;
+import io.github.redlock.internal.core.reservation.Reservations;
+import io.github.redlock.internal.core.reservation.ScheduledTime;
 import io.github.redlock.internal.scope.LockClaim;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;

@@ -10,8 +10,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 
 import io.github.redlock.NoQuorumException;
-import io.github.redlock.internal.concurrent.Nanos;
-import io.github.redlock.internal.concurrent.TimeSource;
+import io.github.redlock.internal.core.concurrent.Nanos;
+import io.github.redlock.internal.core.concurrent.TimeSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.internal.options.LockRules;
-import io.github.redlock.internal.options.LockRules.Violation;
+import io.github.redlock.internal.core.options.LockRules.Violation;
+import io.github.redlock.internal.core.options.LockRules;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -16,7 +16,7 @@ import io.github.redlock.internal.aop.DistributedLockAttributes;
 import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.ScheduleIntervals;
 import io.github.redlock.internal.aop.key.MethodDescription;
-import io.github.redlock.internal.options.LockRules;
+import io.github.redlock.internal.core.options.LockRules;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

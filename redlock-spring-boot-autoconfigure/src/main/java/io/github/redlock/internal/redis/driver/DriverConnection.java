@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import io.github.redlock.internal.redis.script.Invocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.github.redlock.internal.concurrent.BackgroundLogger;
-import io.github.redlock.internal.concurrent.DaemonThreads;
-import io.github.redlock.internal.concurrent.SystemTimeSource;
+import io.github.redlock.internal.core.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.DaemonThreads;
+import io.github.redlock.internal.core.concurrent.SystemTimeSource;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
 import org.slf4j.Logger;
 

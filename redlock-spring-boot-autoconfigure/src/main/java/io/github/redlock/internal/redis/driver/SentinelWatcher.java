@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-import io.github.redlock.internal.concurrent.BackgroundLogger;
-import io.github.redlock.internal.concurrent.DaemonThreads;
+import io.github.redlock.internal.core.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.DaemonThreads;
 import io.github.redlock.internal.redis.script.QueryCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

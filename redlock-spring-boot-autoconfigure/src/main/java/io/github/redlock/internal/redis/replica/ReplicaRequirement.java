@@ -11,9 +11,9 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 
 import io.github.redlock.RedlockStatus.FailureReason;
-import io.github.redlock.internal.concurrent.BackgroundLogger;
-import io.github.redlock.internal.concurrent.Nanos;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.core.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.Nanos;
+import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.replica.ReplicationInfo.Replica;
 import io.github.redlock.internal.redis.script.NodeErrors;
@@ -77,7 +77,7 @@ public final class ReplicaRequirement {
 	 * @param configured a fixed number of replicas, or {@code null} to count them
 	 * @param timeout how long the server waits for its replicas
 	 * @param onNewGeneration see
-	 * {@link io.github.redlock.internal.node.LockNode#generation()}
+	 * {@link io.github.redlock.internal.core.node.LockNode#generation()}
 	 */
 	public ReplicaRequirement(String name, @Nullable Integer configured, Duration timeout, LongSupplier clock,
 			Runnable onNewGeneration) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-import io.github.redlock.internal.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -8,7 +8,7 @@ package io.github.redlock.internal.redis.script;
 import java.util.List;
 
 import io.github.redlock.RedlockStatus.FailureReason;
-import io.github.redlock.internal.node.Vote;
+import io.github.redlock.internal.core.node.Vote;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.ClusterSlotHashUtil;
@@ -88,7 +88,7 @@ public abstract class ScriptCall {
 		return false;
 	}
 
-	/** See {@link io.github.redlock.internal.node.VoteCallback#onUnreplicated()}. */
+	/** See {@link io.github.redlock.internal.core.node.VoteCallback#onUnreplicated()}. */
 	public void onUnreplicated() {
 	}
 

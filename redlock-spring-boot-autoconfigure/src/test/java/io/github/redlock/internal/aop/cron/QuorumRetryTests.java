@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.github.redlock.NoQuorumException;
-import io.github.redlock.internal.concurrent.TimeSource;
+import io.github.redlock.internal.core.concurrent.TimeSource;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

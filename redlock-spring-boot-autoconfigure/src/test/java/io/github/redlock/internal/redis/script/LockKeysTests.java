@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-import io.github.redlock.internal.node.LockCommand;
-import io.github.redlock.internal.node.LockMessage;
-import io.github.redlock.internal.node.LockRequest;
+import io.github.redlock.internal.core.node.LockCommand;
+import io.github.redlock.internal.core.node.LockMessage;
+import io.github.redlock.internal.core.node.LockRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

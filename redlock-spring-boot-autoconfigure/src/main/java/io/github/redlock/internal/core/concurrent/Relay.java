@@ -1,0 +1,186 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.core.concurrent;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Runs the <em>steps</em> of virtual threads on one platform thread. A step is a short,
+ * non-blocking piece of a call that sends requests or sets timers, and so takes locks
+ * that the I/O and timer threads also need.
+ * <p>
+ * A released lock wakes only one waiter. If that is a virtual thread, the others wait
+ * until it gets a carrier, which can take seconds in a busy application. Healthy nodes
+ * would then time out. Before Java 24, our monitors pin a virtual thread to its carrier,
+ * so no relay is needed.
+ * <p>
+ * Steps run in the order of their submission. All virtual threads depend on this one
+ * thread, so a step must {@linkplain #defer defer} any application code. This class is
+ * thread-safe.
+ */
+public final class Relay {
+
+	/** The version in which monitors stopped pinning virtual threads (JEP 491). */
+	private static final int FIRST_JAVA_VERSION = 24;
+
+	private static final @Nullable MethodHandle IS_VIRTUAL = findIsVirtual();
+
+	private static final ThreadLocal<@Nullable Step> RUNNING = new ThreadLocal<>();
+
+	private static final Logger logger = BackgroundLogger.of(Relay.class);
+
+	/** The queue is lock-free, or it would cause the same convoy. */
+	private final ThreadPoolExecutor thread = new ThreadPoolExecutor(1, 1, 1, TimeUnit.MILLISECONDS,
+			new LinkedTransferQueue<>(), (task) -> DaemonThreads.create("redlock-relay", task));
+
+	private final Executor callbacks;
+
+	/**
+	 * Create a relay.
+	 * @param callbacks runs the deferred code of steps for which no caller waits
+	 */
+	Relay(Executor callbacks) {
+		this.callbacks = callbacks;
+	}
+
+	/** Look up the public method {@code Thread.isVirtual()}, which Java 17 lacks. */
+	private static @Nullable MethodHandle findIsVirtual() {
+		try {
+			return (Runtime.version().feature() < FIRST_JAVA_VERSION) ? null : MethodHandles.publicLookup()
+				.findVirtual(Thread.class, "isVirtual", MethodType.methodType(boolean.class));
+		}
+		catch (ReflectiveOperationException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	/** Return whether the steps of the current thread must be relayed. */
+	static boolean isNeeded() {
+		try {
+			return IS_VIRTUAL != null && (boolean) IS_VIRTUAL.invokeExact(Thread.currentThread());
+		}
+		catch (Error ex) {
+			throw ex;
+		}
+		catch (Throwable ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	/** Return whether the current thread is the thread of a relay. */
+	public static boolean isCurrentThread() {
+		return IS_VIRTUAL != null && RUNNING.get() != null;
+	}
+
+	/**
+	 * Run application code after the current step, on its waiting caller or else on a
+	 * callback thread. Only the thread of a relay may call this method.
+	 */
+	public static void defer(Runnable task) {
+		Objects.requireNonNull(RUNNING.get()).deferred.add(task);
+	}
+
+	/**
+	 * Start the thread with an empty step. That step also links this code, which needs
+	 * more stack space than the {@link StackReserve}.
+	 */
+	void reserveThread() {
+		if (IS_VIRTUAL != null) {
+			run(Relay::isNeeded);
+		}
+	}
+
+	/** Queue a step without waiting for it. An exception of the step is logged. */
+	void start(Runnable work) {
+		this.thread.execute(new Step(work, false));
+	}
+
+	/** Run a step, wait uninterruptibly until it has ended, and rethrow its exception. */
+	void run(Runnable work) {
+		Step step = new Step(work, true);
+		this.thread.execute(step);
+		Throwable error = step.await();
+		for (Runnable task : step.deferred) {
+			task.run();
+		}
+		if (error instanceof Error fatal) {
+			throw fatal;
+		}
+		if (error != null) {
+			throw (RuntimeException) error;
+		}
+	}
+
+	/** Let the thread end when it is idle. Later steps still run. */
+	void close() {
+		this.thread.setCorePoolSize(0);
+	}
+
+	private final class Step implements Runnable {
+
+		private final Runnable work;
+
+		private final boolean awaited;
+
+		private final List<Runnable> deferred = new ArrayList<>();
+
+		/** Completes with the exception of the work, if any. */
+		private final CompletableFuture<@Nullable Throwable> ended = new CompletableFuture<>();
+
+		private Step(Runnable work, boolean awaited) {
+			this.work = work;
+			this.awaited = awaited;
+		}
+
+		@Override
+		public void run() {
+			try {
+				RUNNING.set(this);
+				this.work.run();
+				this.ended.complete(null);
+			}
+			catch (RuntimeException | Error ex) {
+				this.ended.complete(ex);
+				if (!this.awaited) {
+					logger.error("Unexpected error while locking for a virtual thread", ex);
+				}
+			}
+			RUNNING.set(null);
+			if (!this.awaited) {
+				this.deferred.forEach(Relay.this.callbacks::execute);
+			}
+		}
+
+		private @Nullable Throwable await() {
+			try {
+				return this.ended.join();
+			}
+			catch (StackOverflowError ex) {
+				// A virtual thread with a very deep stack cannot park, but its caller
+				// relies on the effect of the step.
+				while (!this.ended.isDone()) {
+					Thread.onSpinWait();
+				}
+				return this.ended.join();
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,78 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.core.node;
+
+import java.io.Serializable;
+import java.util.AbstractList;
+import java.util.Collection;
+import java.util.List;
+import java.util.RandomAccess;
+import java.util.StringJoiner;
+
+/**
+ * An immutable list of resource names whose string form is safe for messages. Names often
+ * come from requests, so they must not be able to forge or flood a log.
+ */
+public final class ResourceList extends AbstractList<String> implements RandomAccess, Serializable {
+
+	private static final long serialVersionUID = 1L;
+
+	private static final int MAX_SHOWN_NAMES = 20;
+
+	private static final int MAX_SHOWN_LENGTH = 300;
+
+	private final String[] names;
+
+	private ResourceList(String[] names) {
+		this.names = names;
+	}
+
+	public static List<String> of(Collection<String> names) {
+		return (names instanceof ResourceList list) ? list : new ResourceList(names.toArray(String[]::new));
+	}
+
+	/** Return a name with its control characters escaped, and shortened if it is long. */
+	public static String escape(String name) {
+		String shown = (name.length() > MAX_SHOWN_LENGTH) ? name.substring(0, MAX_SHOWN_LENGTH) + "..." : name;
+		StringBuilder escaped = new StringBuilder(shown.length());
+		for (int i = 0; i < shown.length(); i++) {
+			char ch = shown.charAt(i);
+			if (isControl(ch)) {
+				escaped.append('\\').append("u%04x".formatted((int) ch));
+			}
+			else {
+				escaped.append(ch);
+			}
+		}
+		return escaped.toString();
+	}
+
+	private static boolean isControl(char ch) {
+		int type = Character.getType(ch);
+		return type == Character.CONTROL || type == Character.LINE_SEPARATOR || type == Character.PARAGRAPH_SEPARATOR;
+	}
+
+	@Override
+	public String get(int index) {
+		return this.names[index];
+	}
+
+	@Override
+	public int size() {
+		return this.names.length;
+	}
+
+	@Override
+	public String toString() {
+		StringJoiner text = new StringJoiner(", ", "[",
+				(size() > MAX_SHOWN_NAMES) ? " and " + (size() - MAX_SHOWN_NAMES) + " more]" : "]");
+		for (int i = 0; i < Math.min(size(), MAX_SHOWN_NAMES); i++) {
+			text.add(escape(this.names[i]));
+		}
+		return text.toString();
+	}
+
+}

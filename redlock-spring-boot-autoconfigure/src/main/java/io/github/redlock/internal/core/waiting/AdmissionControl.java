@@ -1,0 +1,102 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.core.waiting;
+
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+import io.github.redlock.internal.core.concurrent.CoalescingTimer;
+import io.github.redlock.internal.core.quorum.ManagedNode;
+import io.github.redlock.internal.core.quorum.NodeGroup;
+
+/**
+ * Prevents lock attempts from overloading the nodes. A node is busy if
+ * {@value #MAX_PENDING_REQUESTS} acquisition requests from this client are waiting for
+ * its response. While too many nodes are busy to form a quorum, new attempts wait here in
+ * FIFO order. Extensions and releases therefore never wait behind a long backlog of
+ * attempts, regardless of the number of callers. Extensions and releases do not count
+ * toward the limit, so a burst of them delays an attempt but does not make it fail.
+ * <p>
+ * The limit applies to pending requests rather than to attempts. Every request ends with
+ * a response or a timeout, even if its attempt is abandoned, so the count cannot leak.
+ * <p>
+ * Thread-safe.
+ */
+public final class AdmissionControl {
+
+	/**
+	 * The number of pending requests at which a node counts as busy. A node typically
+	 * processes this many requests in a few tens of milliseconds.
+	 */
+	static final int MAX_PENDING_REQUESTS = 1000;
+
+	static final long POLL_INTERVAL_NANOS = Duration.ofMillis(1).toNanos();
+
+	private final NodeGroup nodes;
+
+	private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+
+	private final CoalescingTimer timer;
+
+	public AdmissionControl(NodeGroup nodes) {
+		this.nodes = nodes;
+		this.timer = new CoalescingTimer(nodes.time::scheduleForWaiter, this::admitWaiting);
+	}
+
+	/**
+	 * Return whether an attempt can be sent immediately.
+	 */
+	public boolean isOpen() {
+		return this.waiting.isEmpty() && isQuorumReady();
+	}
+
+	/**
+	 * Queue an attempt until the nodes have capacity for it.
+	 */
+	public void add(Runnable attempt) {
+		this.waiting.add(attempt);
+		this.timer.set(POLL_INTERVAL_NANOS);
+	}
+
+	/**
+	 * Return whether a quorum of nodes has capacity for another attempt. Also return
+	 * {@code true} if too few nodes are available to form a quorum, so that the attempt
+	 * fails quickly instead of waiting.
+	 */
+	private boolean isQuorumReady() {
+		int available = 0;
+		int ready = 0;
+		for (ManagedNode member : this.nodes.members) {
+			if (member.health.isAvailable()) {
+				available++;
+				ready += (member.pendingAttempts() < MAX_PENDING_REQUESTS) ? 1 : 0;
+			}
+		}
+		return ready >= this.nodes.quorum.size || available < this.nodes.quorum.size;
+	}
+
+	/**
+	 * Send as many queued attempts as the nodes have capacity for.
+	 */
+	private void admitWaiting() {
+		try {
+			for (int i = 0; i < MAX_PENDING_REQUESTS && isQuorumReady(); i++) {
+				Runnable next = this.waiting.poll();
+				if (next == null) {
+					break;
+				}
+				next.run();
+			}
+		}
+		finally {
+			if (!this.waiting.isEmpty()) {
+				this.timer.set(POLL_INTERVAL_NANOS);
+			}
+		}
+	}
+
+}

@@ -1,0 +1,124 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.core.waiting;
+
+import java.util.List;
+import java.util.Objects;
+
+import io.github.redlock.internal.core.node.Ticket;
+import io.github.redlock.internal.core.options.LockSettings;
+import io.github.redlock.internal.core.quorum.LockValue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place of one caller in two queues. In the {@link WaitQueue} of this process, the
+ * caller waits for its turn to contact the nodes. In the queues on the nodes, its ticket
+ * ranks it among the waiters of all processes. A caller that may not wait starts without
+ * either place. Not thread-safe.
+ */
+public final class QueuePosition {
+
+	private static final long NO_TICKET = 0;
+
+	private final WaitQueues queues;
+
+	private final WaitQueue.Waiter waiter;
+
+	private final List<String> resources;
+
+	private final LockSettings settings;
+
+	private @Nullable WaitQueue queue;
+
+	private long ticket = NO_TICKET;
+
+	public QueuePosition(WaitQueues queues, WaitQueue.Waiter waiter, List<String> resources, LockSettings settings) {
+		this.queues = queues;
+		this.waiter = waiter;
+		this.resources = resources;
+		this.settings = settings;
+	}
+
+	/** Take a ticket and join the local queue, unless the caller may not wait. */
+	public void join() {
+		if (this.settings.mayWait()) {
+			takeTicket();
+			do {
+				this.queue = this.queues.findOrCreate(this.resources);
+			}
+			while (!this.queue.join(this.waiter));
+		}
+	}
+
+	/** Return whether it is the caller's turn to contact the nodes. */
+	public boolean isActive() {
+		return this.queue == null || this.queue.isActive(this.waiter);
+	}
+
+	/** Return whether the caller is a reader that can use a {@link SharedLockValue}. */
+	public boolean sharesLockValue() {
+		return this.settings.isRead() && this.settings.autoExtend() && this.settings.mayWait();
+	}
+
+	/** Join the active readers, of which only the first one asks the nodes. */
+	public void followReaders() {
+		Objects.requireNonNull(this.queue).addReader(this.waiter, this.settings.ttl());
+	}
+
+	/**
+	 * Return whether an earlier reader is still asking the nodes for this caller.
+	 */
+	public boolean isFollowing() {
+		return Objects.requireNonNull(this.queue).isFollowing(this.waiter);
+	}
+
+	/** Return a permit index that this process has just released, or 0. */
+	public int pollFreedIndex() {
+		return (this.queue != null) ? this.queue.pollFreedIndex() : 0;
+	}
+
+	public boolean hasTicket() {
+		return this.ticket != NO_TICKET;
+	}
+
+	public void takeTicket() {
+		this.ticket = this.queues.nextTicket();
+	}
+
+	/** Return the ticket to send to the nodes, if any, and receive its notifications. */
+	public @Nullable Ticket registerTicket(Backoff backoff) {
+		return hasTicket()
+				? this.queues.register(this.ticket, this.waiter, backoff.entryLifetime(this.queues.countPolling()))
+				: null;
+	}
+
+	public void dropTicket() {
+		this.queues.unregister(this.ticket);
+		this.ticket = NO_TICKET;
+	}
+
+	/** Leave the local queue without the lock. */
+	public void leave() {
+		if (this.queue != null) {
+			this.queue.leave(this.waiter, null);
+		}
+	}
+
+	/**
+	 * Leave the local queue as the holder of a lock value. If the lock is in demand, the
+	 * next waiter expects a {@link Handoff} instead of contacting the nodes.
+	 * @param contended whether the caller has had to wait
+	 */
+	public void leaveAsHolder(LockValue lockValue, boolean contended) {
+		dropTicket();
+		if (this.queue != null) {
+			boolean expectHandoff = lockValue.handoffs() == 0 && this.settings.autoExtend()
+					&& (contended || this.queue.hasInactiveWaiters());
+			this.queue.leave(this.waiter, expectHandoff ? lockValue : null);
+		}
+	}
+
+}

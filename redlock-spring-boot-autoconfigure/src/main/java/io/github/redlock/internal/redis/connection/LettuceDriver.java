@@ -1,0 +1,107 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.redis.connection;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+import io.github.redlock.internal.redis.NodeSettings;
+import io.github.redlock.internal.redis.driver.ConnectionSource;
+import io.github.redlock.internal.redis.driver.FactorySource;
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.ClientOptions.DisconnectedBehavior;
+import io.lettuce.core.SocketOptions;
+import io.lettuce.core.SslOptions;
+import io.lettuce.core.TimeoutOptions;
+import io.lettuce.core.resource.ClientResources;
+import io.lettuce.core.resource.Transports;
+
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration.LettuceClientConfigurationBuilder;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+/**
+ * Creates Lettuce connection factories. This class is loaded only if Lettuce is in use.
+ * <p>
+ * Commands are rejected while a node is disconnected, because Lettuce would otherwise
+ * send them after the caller has stopped waiting. Automatic reconnection is disabled,
+ * because a restarted server must be checked before it is used again.
+ */
+public final class LettuceDriver implements NodeDriver {
+
+	/**
+	 * The client resources that all connections share. The I/O threads of these resources
+	 * run only until this factory is closed.
+	 */
+	private final ClientResources resources = ClientResources.create();
+
+	private final BiConsumer<String, LettuceClientConfigurationBuilder> customizer;
+
+	/**
+	 * Create a driver.
+	 * @param customizer receives the name of a node and the builder of its client
+	 */
+	public LettuceDriver(BiConsumer<String, LettuceClientConfigurationBuilder> customizer) {
+		this.customizer = customizer;
+		// Lettuce stops the I/O threads when their last client shuts down, which Netty
+		// logs as an error after each failed connection attempt. Keep one reference.
+		this.resources.eventLoopGroupProvider().allocate(Transports.eventLoopGroupClass());
+	}
+
+	@Override
+	public ConnectionSource create(NodeConnection node, Duration connectTimeout) {
+		LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
+			.clientName("redlock")
+			.clientResources(this.resources)
+			// This timeout applies to the connection handshake. Lock commands have a
+			// separate timeout.
+			.commandTimeout(connectTimeout)
+			.shutdownQuietPeriod(Duration.ZERO)
+			.clientOptions(options(node, connectTimeout));
+		if (node.sslBundle() != null) {
+			builder.useSsl();
+		}
+		this.customizer.accept(node.name(), builder);
+		LettuceConnectionFactory factory = new LettuceConnectionFactory(node.servers(), builder.build());
+		factory.setShareNativeConnection(false);
+		// A factory for Sentinel or a Redis Cluster only supplies the settings.
+		if (node.topology() == NodeSettings.Topology.DIRECT) {
+			factory.afterPropertiesSet();
+		}
+		return FactorySource.dedicated(factory);
+	}
+
+	private static ClientOptions options(NodeConnection node, Duration connectTimeout) {
+		ClientOptions.Builder options = ClientOptions.builder()
+			.disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
+			.autoReconnect(false)
+			.socketOptions(SocketOptions.builder().connectTimeout(connectTimeout).build())
+			// Disable Lettuce's command timeout, because Lettuce would mistake a pause of
+			// this process for an unresponsive server.
+			.timeoutOptions(TimeoutOptions.create());
+		Optional.ofNullable(node.sslBundle()).map(LettuceDriver::ssl).ifPresent(options::sslOptions);
+		return options.build();
+	}
+
+	private static SslOptions ssl(SslBundle bundle) {
+		SslOptions.Builder options = SslOptions.builder()
+			.jdkSslProvider()
+			.keyManager(bundle.getManagers().getKeyManagerFactory())
+			.trustManager(bundle.getManagers().getTrustManagerFactory());
+		Optional.ofNullable(bundle.getOptions().getCiphers()).ifPresent(options::cipherSuites);
+		Optional.ofNullable(bundle.getOptions().getEnabledProtocols()).ifPresent(options::protocols);
+		return options.build();
+	}
+
+	@Override
+	public void close() {
+		this.resources.shutdown(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+	}
+
+}

@@ -1,0 +1,54 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.redis.connection;
+
+import java.time.Duration;
+import java.util.Objects;
+
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.redis.driver.ConnectionSource;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.ClassUtils;
+
+/** Creates connection sources with one Redis client library. Thread-safe. */
+public interface NodeDriver {
+
+	/** The name of a class whose presence indicates that Jedis is on the classpath. */
+	String JEDIS = "redis.clients.jedis.Connection";
+
+	/**
+	 * Create a source without contacting the servers.
+	 */
+	ConnectionSource create(NodeConnection node, Duration connectTimeout);
+
+	/** Release the resources that the sources share. */
+	default void close() {
+	}
+
+	/**
+	 * Return whether to use Jedis instead of Lettuce.
+	 * @param property the name of the node list in messages
+	 * @param jedis whether Jedis or Lettuce was requested, or {@code null} to prefer
+	 * Jedis
+	 * @throws RedlockConfigurationException if the library is missing
+	 */
+	static boolean useJedis(String property, @Nullable Boolean jedis) {
+		boolean hasJedis = ClassUtils.isPresent(JEDIS, null);
+		boolean hasLettuce = ClassUtils.isPresent("io.lettuce.core.RedisClient", null);
+		boolean useJedis = Objects.requireNonNullElse(jedis, hasJedis || !hasLettuce);
+		if (useJedis && !hasJedis) {
+			throw new RedlockConfigurationException(property + " is set, but Jedis is not on the classpath.",
+					"Add io.github.redlock:redlock-spring-boot-starter or redis.clients:jedis.");
+		}
+		if (!useJedis && !hasLettuce) {
+			throw new RedlockConfigurationException(property + " is set, but Lettuce is not on the classpath.",
+					"Add io.lettuce:lettuce-core, or remove redlock.client-type.");
+		}
+		return useJedis;
+	}
+
+}

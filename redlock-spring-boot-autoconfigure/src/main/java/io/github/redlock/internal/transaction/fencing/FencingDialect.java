@@ -1,0 +1,263 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.fencing;
+
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.Statement;
+import java.util.Locale;
+import java.util.Optional;
+
+import javax.sql.DataSource;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The databases that can contain the {@link FencingTable}. Each database uses its own
+ * upsert, because an {@code UPDATE} followed by an {@code INSERT} deadlocks on the gap
+ * locks of MySQL and MariaDB.
+ */
+enum FencingDialect {
+
+	POSTGRESQL("""
+			INSERT INTO redlock_fence AS f (resource_key, token, version) VALUES (?, ?, 1)
+			ON CONFLICT (resource_key) DO UPDATE SET token = GREATEST(f.token, ?), version = f.version + 1
+			RETURNING token, version""",
+			// The following query identifies the server by its start time. FOR UPDATE
+			// makes Pgpool-II send it to the primary, because a standby would look like a
+			// different server.
+			"SELECT CONCAT_WS(' ', EXTRACT(EPOCH FROM pg_postmaster_start_time()), current_database(), to_regclass('redlock_fence')::oid) FOR UPDATE") {
+
+		private final @Nullable Class<?> driverType = ClassUtils.isPresent(PG_CONNECTION, null)
+				? ClassUtils.resolveClassName(PG_CONNECTION, null) : null;
+
+		@Override
+		@SuppressWarnings("ReferenceEquality") // The caller compares identities too.
+		@Nullable Object session(Connection connection) {
+			try {
+				if (this.driverType == null || !connection.isWrapperFor(this.driverType)) {
+					return null;
+				}
+				// The caller detects a reconnection by comparing this object with a later
+				// result. Some wrappers return a new proxy from each unwrap() call, which
+				// would always look like a reconnection. Recognize such a wrapper by
+				// unwrapping twice, and return null if the two results differ.
+				Object session = connection.unwrap(this.driverType);
+				return (session == connection.unwrap(this.driverType)) ? session : null;
+			}
+			catch (SQLException | RuntimeException ex) {
+				// A wrapper hides the driver, or the connection is closed.
+				return null;
+			}
+		}
+
+		// Set the isolation level with SQL, for this transaction only. The driver's
+		// setTransactionIsolation() would set it for the whole database session, which
+		// PgBouncer passes on to other clients.
+		@Override
+		TransactionTemplate readCommitted(DataSource dataSource) {
+			return new TransactionTemplate(new DataSourceTransactionManager(dataSource) {
+
+				@Override
+				protected void prepareTransactionalConnection(Connection connection, TransactionDefinition definition)
+						throws SQLException {
+					try (Statement statement = connection.createStatement()) {
+						statement.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
+					}
+					catch (SQLException ex) {
+						// PostgreSQL accepts the isolation level only as the
+						// transaction's first statement, and a driver or wrapper has
+						// already sent another. Roll back to clear the error, and
+						// continue at the default level. At worst, this run of
+						// FencingTableCleanup fails, and a later run deletes the old
+						// rows.
+						if (!ACTIVE_TRANSACTION.equals(ex.getSQLState())) {
+							throw ex;
+						}
+						connection.rollback();
+					}
+				}
+
+			});
+		}
+
+	},
+
+	MYSQL("""
+			INSERT INTO redlock_fence (resource_key, token, version) VALUES (?, ?, 1)
+			ON DUPLICATE KEY UPDATE token = GREATEST(token, ?), version = version + 1""",
+			"SELECT CONCAT_WS(' ', @@hostname, @@port, DATABASE())"),
+
+	H2("""
+			MERGE INTO redlock_fence f USING (VALUES (CAST(? AS VARCHAR(64)), CAST(? AS BIGINT))) n (resource_key, token)
+			ON f.resource_key = n.resource_key
+			WHEN MATCHED THEN UPDATE SET token = GREATEST(f.token, ?), version = f.version + 1
+			WHEN NOT MATCHED THEN INSERT (resource_key, token, version) VALUES (n.resource_key, n.token, 1)""",
+			"SELECT CONCAT_WS(' ', DATABASE_PATH(), DATABASE(), CURRENT_SCHEMA)");
+
+	/**
+	 * The upsert for MySQL that stores a token and a given version. If the row already
+	 * has a higher token, the statement leaves the row unchanged.
+	 */
+	static final String STORE_UNLESS_STALE = "INSERT INTO redlock_fence (resource_key, token, version) VALUES (?, ?, ?)"
+			+ " ON DUPLICATE KEY UPDATE version = CASE WHEN token > ? THEN version ELSE ? END, token = GREATEST(token, ?)";
+
+	/**
+	 * The update count with which MySQL reports that an upsert has changed an existing
+	 * row, so that the token was accepted. Any other count is ambiguous, because the
+	 * drivers report 1 both for a new row and for an unchanged one.
+	 * @see <a href="https://dev.mysql.com/doc/refman/8.4/en/insert-on-duplicate.html">The
+	 * MySQL reference</a>
+	 */
+	static final int ROW_CHANGED = 2;
+
+	private static final String PG_CONNECTION = "org.postgresql.PGConnection";
+
+	private static final String ACTIVE_TRANSACTION = "25001";
+
+	private static final String SERIALIZATION_FAILURE = "40001";
+
+	private static final String LOCK_NOT_AVAILABLE = "55P03";
+
+	private static final int MYSQL_LOCK_WAIT_TIMEOUT = 1205;
+
+	/** The error ER_CHECKREAD, which MariaDB reports with innodb_snapshot_isolation. */
+	private static final int MARIADB_RECORD_CHANGED = 1020;
+
+	/**
+	 * The statement that inserts or updates the row of a resource, and so locks it. An
+	 * existing row keeps the higher of its own token and the given token, and its version
+	 * is incremented. The parameters are the key, the token, and the token again.
+	 */
+	final String upsert;
+
+	/**
+	 * A query for the identity of the server, database and schema behind a connection.
+	 * With a routing data source, two connections can lead to different fencing tables.
+	 */
+	final String location;
+
+	FencingDialect(String upsert, String location) {
+		this.upsert = upsert;
+		this.location = location;
+	}
+
+	/** Return the dialect for the product name that a JDBC driver reports. */
+	static Optional<FencingDialect> of(String product) {
+		return Optional.ofNullable(switch (product) {
+			case "PostgreSQL" -> POSTGRESQL;
+			case "MySQL", "MariaDB" -> MYSQL;
+			case "H2" -> H2;
+			default -> null;
+		});
+	}
+
+	static Object[] storeArguments(String key, long token, long version) {
+		return new Object[] { key, token, version, token, version, token };
+	}
+
+	/**
+	 * Return whether a query has timed out. PostgreSQL reports that as a cancellation,
+	 * and so does Connector/J for a server-side prepared statement.
+	 */
+	static boolean isTimeout(DataAccessException error) {
+		return error.getCause() instanceof SQLException cause && (cause instanceof SQLTimeoutException
+				|| "57014".equals(cause.getSQLState()) || "70100".equals(cause.getSQLState()));
+	}
+
+	/** Return whether PostgreSQL has rejected a statement because of an earlier error. */
+	static boolean isAborted(DataAccessException error) {
+		return error.getCause() instanceof SQLException cause && "25P02".equals(cause.getSQLState());
+	}
+
+	/**
+	 * Return whether the database's own limit for lock waits has elapsed. That limit is
+	 * {@code lock_timeout} on PostgreSQL and {@code innodb_lock_wait_timeout} on MySQL.
+	 */
+	boolean isLockTimeout(DataAccessException error) {
+		return error.getCause() instanceof SQLException cause && ((this == MYSQL)
+				? cause.getErrorCode() == MYSQL_LOCK_WAIT_TIMEOUT : LOCK_NOT_AVAILABLE.equals(cause.getSQLState()));
+	}
+
+	boolean isEmbedded(DatabaseMetaData metadata) throws SQLException {
+		return this == H2 && metadata.getURL().contains(":mem:");
+	}
+
+	boolean upsertReturnsRow() {
+		return this == POSTGRESQL;
+	}
+
+	/**
+	 * Return whether the upsert's update count shows that the token was accepted. On
+	 * MySQL, whose upsert cannot return its row, this usually saves a query.
+	 */
+	boolean reliesOnUpdateCount() {
+		return this == MYSQL;
+	}
+
+	/**
+	 * Return whether the database may let a repeatable-read transaction update a row that
+	 * has changed since its snapshot. Storing a token then succeeds even though the
+	 * transaction reads old data, so {@link TransactionFence} must detect that itself.
+	 */
+	boolean hidesStaleSnapshots() {
+		return this == MYSQL;
+	}
+
+	/**
+	 * Return whether the database can end a transaction and then accept further
+	 * statements, as MySQL and H2 do after a deadlock or a {@code TRUNCATE} statement.
+	 */
+	boolean endsTransactionsImplicitly() {
+		return this != POSTGRESQL;
+	}
+
+	/**
+	 * Return whether the database itself has rejected an update from a stale snapshot.
+	 */
+	boolean isSerializationFailure(DataAccessException error) {
+		return error.getCause() instanceof SQLException cause && ((this == MYSQL)
+				? cause.getErrorCode() == MARIADB_RECORD_CHANGED : SERIALIZATION_FAILURE.equals(cause.getSQLState()));
+	}
+
+	/**
+	 * Return the driver's own connection behind all JDBC wrappers, or {@code null} if it
+	 * is unknown. If the result changes during a transaction, a wrapper has reconnected,
+	 * so the transaction's fencing rows are no longer locked. Only PostgreSQL implements
+	 * this method. On MySQL and H2, the rows are read again before each commit, which
+	 * also reveals a reconnection.
+	 */
+	@Nullable Object session(Connection connection) {
+		return null;
+	}
+
+	/** Quote the name of a schema. */
+	String quote(String name) {
+		String mark = (this == MYSQL) ? "`" : "\"";
+		return mark + name.replace(mark, mark + mark) + mark;
+	}
+
+	/** Return a template for the {@code READ COMMITTED} transactions of the cleanup. */
+	TransactionTemplate readCommitted(DataSource dataSource) {
+		TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(dataSource));
+		transaction.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
+		return transaction;
+	}
+
+	/** Return the classpath location of the script that creates the table. */
+	String schema() {
+		return "io/github/redlock/jdbc/schema-" + name().toLowerCase(Locale.ROOT) + ".sql";
+	}
+
+}

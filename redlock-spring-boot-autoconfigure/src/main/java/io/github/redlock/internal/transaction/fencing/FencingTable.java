@@ -1,0 +1,327 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.fencing;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.RedlockConfigurationException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.dao.support.DataAccessUtils;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.PreparedStatementCallback;
+import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.core.RowMapperResultSetExtractor;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.Assert;
+
+/**
+ * The table {@code redlock_fence}, which stores the highest fencing token of each
+ * resource. A fenced transaction stores its token in the resource's row, normally before
+ * it reads, and the row stays locked until the transaction ends. Suppose that A loses its
+ * lock with token 7, and B acquires it with token 8. If A has already stored its token, B
+ * waits until A's transaction ends. If B stores first, A finds the 8 and is rolled back.
+ * <p>
+ * Each row also has a version, which changes whenever a token is accepted. If a
+ * transaction's snapshot shows an older version than the current row, another transaction
+ * has committed under the lock since the snapshot was taken. Comparing tokens would not
+ * reveal that, because one holder can commit several times with the same token.
+ * Thread-safe.
+ *
+ * @see <a href=
+ * "https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html"> How to do
+ * distributed locking</a>
+ */
+public final class FencingTable {
+
+	private static final String SELECT = "SELECT token, version FROM redlock_fence WHERE resource_key = ?";
+
+	private static final String LOCK = "INSERT INTO redlock_fence (resource_key, token, version) VALUES (?, 0, 0)"
+			+ " ON DUPLICATE KEY UPDATE version = version";
+
+	/**
+	 * On MySQL, {@link #store} writes a random version below this limit. The limit is low
+	 * enough that later increments cannot overflow.
+	 */
+	private static final long MAX_RANDOM_VERSION = Long.MAX_VALUE / 2;
+
+	private static final RowMapper<Row> ROW = (row, number) -> new Row(row.getLong(1), row.getLong(2));
+
+	private final DataSource dataSource;
+
+	private final JdbcTemplate jdbc;
+
+	private final TimedStatements statements;
+
+	private final FencingTableInitializer.Traits traits;
+
+	private final SecureRandom random = new SecureRandom();
+
+	FencingTable(DataSource dataSource, FencingTableInitializer.Traits traits) {
+		this.traits = traits;
+		this.dataSource = dataSource;
+		this.jdbc = new JdbcTemplate(dataSource);
+		this.statements = new TimedStatements(dataSource);
+	}
+
+	/**
+	 * Open the table in the given database.
+	 * @param initialize decides whether to create a missing table. Its argument tells
+	 * whether the database is embedded
+	 * @throws RedlockConfigurationException if the database is not supported or the table
+	 * is not usable
+	 */
+	public static FencingTable open(DataSource dataSource, Predicate<Boolean> initialize) {
+		return new FencingTable(dataSource, FencingTableInitializer.initialize(dataSource, initialize));
+	}
+
+	/**
+	 * Return the key of a resource's row. The key is a digest, because resource names can
+	 * be long and collations can treat different names as equal.
+	 */
+	static String key(String namespace, String resource) {
+		try {
+			return HexFormat.of()
+				.formatHex(MessageDigest.getInstance("SHA-256")
+					.digest((namespace + resource).getBytes(StandardCharsets.UTF_8)));
+		}
+		catch (NoSuchAlgorithmException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	/** Return whether a query timeout leaves the connection usable. */
+	boolean toleratesTimeouts() {
+		return !this.traits.timeoutClosesConnection();
+	}
+
+	DataSource dataSource() {
+		return this.dataSource;
+	}
+
+	FencingDialect dialect() {
+		return this.traits.dialect();
+	}
+
+	/**
+	 * Lock a row on MySQL or MariaDB, and return the version that the row has in this
+	 * transaction's snapshot. If that differs from the current version, another
+	 * transaction has committed under the lock since the snapshot was taken.
+	 * <p>
+	 * The row is locked without being changed, because the query would otherwise return
+	 * this transaction's own write. It is locked before the query, because the query
+	 * takes the snapshot if there is none yet. That snapshot must include whatever the
+	 * previous holder commits during the wait for the row.
+	 */
+	long versionInSnapshot(String key, @Nullable Duration timeout) {
+		lockRow(timeout, PreparedStatement::executeUpdate, LOCK, key);
+		List<Row> rows = this.jdbc.query(SELECT, ROW, key);
+		return rows.isEmpty() ? 0 : rows.get(0).version();
+	}
+
+	/**
+	 * Return whether a transaction can begin with an old snapshot. If the pool disables
+	 * auto-commit on MySQL, a query outside a Spring transaction starts a database
+	 * transaction that stays open unless the pool rolls it back. The next Spring
+	 * transaction on that connection continues it.
+	 */
+	boolean inheritsSnapshots() {
+		return !this.traits.autoCommit() && dialect().hidesStaleSnapshots();
+	}
+
+	/**
+	 * Discard an {@linkplain #inheritsSnapshots() inherited snapshot} before any work is
+	 * done.
+	 */
+	void endSnapshot() {
+		this.jdbc.execute("COMMIT");
+	}
+
+	/** Return the connection of the current transaction. */
+	Connection currentConnection() {
+		return ((ConnectionHolder) Objects
+			.requireNonNull(TransactionSynchronizationManager.getResource(this.dataSource))).getConnection();
+	}
+
+	/**
+	 * Remember the driver's current connection, and return a check of whether a JDBC
+	 * wrapper has since replaced it. Such a reconnection ends the transaction and unlocks
+	 * its rows. The check needs no query.
+	 */
+	@SuppressWarnings("ReferenceEquality") // A wrapper's equals() can hide a change.
+	BooleanSupplier detectReconnection(Connection connection) {
+		Object original = dialect().session(connection);
+		return () -> original != null
+				&& Objects.requireNonNullElse(dialect().session(connection), original) != original;
+	}
+
+	/** Return a string that identifies the fencing table behind a connection. */
+	String location(Connection connection) {
+		return String.valueOf(on(connection).queryForObject(dialect().location, String.class));
+	}
+
+	/**
+	 * Return the current schema on MySQL or H2. Only the server knows it, because
+	 * Connector/J and HikariCP report an outdated one after a {@code USE} statement.
+	 */
+	@Nullable String currentSchema() {
+		return schema(this.jdbc);
+	}
+
+	private @Nullable String schema(JdbcTemplate jdbc) {
+		String query = (dialect() == FencingDialect.MYSQL) ? "SELECT DATABASE()" : "SELECT CURRENT_SCHEMA";
+		return jdbc.queryForObject(query, String.class);
+	}
+
+	/**
+	 * Read a row in the transaction of the given connection. The query names the schema
+	 * only if the application has left it, because a sharding proxy may not know that
+	 * name.
+	 * @param schema the schema that contains the row, or {@code null} for the current one
+	 */
+	@Nullable Row read(Connection connection, @Nullable String schema, String key) {
+		if (schema == null || schema.equals(schema(on(connection)))) {
+			return read(on(connection), SELECT, key);
+		}
+		return read(on(connection), SELECT.replace("FROM ", "FROM " + dialect().quote(schema) + "."), key);
+	}
+
+	/**
+	 * Use a connection that may belong to a suspended transaction. Spring registers a
+	 * synchronization for each such template, so avoid it while a transaction does its
+	 * work.
+	 */
+	private static JdbcTemplate on(Connection connection) {
+		return new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+	}
+
+	/**
+	 * Read a row with {@code FOR UPDATE}. A plain query could take the transaction's
+	 * snapshot before the application's first query, and so hide later commits from it.
+	 */
+	private static @Nullable Row read(JdbcTemplate jdbc, String select, String key) {
+		return DataAccessUtils.singleResult(jdbc.query(select + " FOR UPDATE", ROW, key));
+	}
+
+	/**
+	 * Lock a row, raise its token to the given one, and return its current state. If the
+	 * token is accepted, the version changes.
+	 * @param timeout how long to wait for the row, unless the transaction has a shorter
+	 * timeout
+	 */
+	Row store(String key, long token, @Nullable Duration timeout) {
+		if (!dialect().reliesOnUpdateCount()) {
+			return storeAndIncrement(key, token, timeout);
+		}
+		// MySQL's upsert cannot return the row, so we would not know an incremented
+		// version. We write a random version instead, and need to read the row only if
+		// the update count does not prove that our write was applied.
+		long version = this.random.nextLong(1, MAX_RANDOM_VERSION);
+		int count = lockRow(timeout, PreparedStatement::executeUpdate, FencingDialect.STORE_UNLESS_STALE,
+				FencingDialect.storeArguments(key, token, version));
+		return (count == FencingDialect.ROW_CHANGED) ? new Row(token, version)
+				: Objects.requireNonNull(read(this.jdbc, SELECT, key));
+	}
+
+	/**
+	 * Like {@link #store}, but increment the version, so that the caller can compare the
+	 * result with the {@linkplain #versionInSnapshot version in its snapshot}.
+	 */
+	Row storeAndIncrement(String key, long token, @Nullable Duration timeout) {
+		if (dialect().upsertReturnsRow()) {
+			return lockRow(timeout, FencingTable::queryRow, dialect().upsert, key, token, token);
+		}
+		try {
+			lockRow(timeout, PreparedStatement::executeUpdate, dialect().upsert, key, token, token);
+		}
+		catch (DuplicateKeyException ex) {
+			// The MERGE statement of H2 fails if another transaction has just inserted
+			// the row. The row exists now, so a second attempt updates it.
+			lockRow(timeout, PreparedStatement::executeUpdate, dialect().upsert, key, token, token);
+		}
+		return Objects.requireNonNull(read(this.jdbc, SELECT, key));
+	}
+
+	private static Row queryRow(PreparedStatement statement) throws SQLException {
+		try (ResultSet rows = statement.executeQuery()) {
+			return new RowMapperResultSetExtractor<>(ROW).extractData(rows).get(0);
+		}
+	}
+
+	/** Run a statement that can wait for a row in the current transaction. */
+	private <T> T lockRow(@Nullable Duration timeout, PreparedStatementCallback<T> execution, String sql,
+			Object... arguments) {
+		Assert.state(TransactionSynchronizationManager.hasResource(this.dataSource),
+				"The transaction manager does not expose its JDBC connection. Configure a JpaDialect that supports it");
+		return this.statements.execute(timeout, execution, sql, arguments);
+	}
+
+	/**
+	 * Store a token again after a rollback, and commit it. A {@code REQUIRES_NEW}
+	 * transaction does not update a row that its suspended outer transaction has locked.
+	 * If the inner one commits and the outer one rolls back, the row has its old version
+	 * again, although the data has changed. This method changes the version, so that a
+	 * later holder can detect that its snapshot lacks the inner commit.
+	 * @param connection the connection of the transaction that has ended
+	 * @param location the {@link #location} of that connection
+	 */
+	void storeAfterRollback(Connection connection, String location, String key, long token) throws SQLException {
+		if (!connection.isClosed()) {
+			storeAndCommit(connection, key, token);
+			return;
+		}
+		// Hibernate can be configured to close the connection at the end of the
+		// transaction, so use a new one.
+		try (Connection other = this.dataSource.getConnection()) {
+			if (!location.equals(location(other))) {
+				throw new SQLException("The data source no longer leads to the same table");
+			}
+			storeAndCommit(other, key, token);
+		}
+	}
+
+	private void storeAndCommit(Connection connection, String key, long token) throws SQLException {
+		boolean manual = !connection.getAutoCommit();
+		if (manual) {
+			// Spring's rollback may have failed. Roll back again, so that the commit
+			// below cannot include the application's work.
+			connection.rollback();
+		}
+		TimedStatements statements = new TimedStatements(new SingleConnectionDataSource(connection, true));
+		statements.execute(null, PreparedStatement::execute, dialect().upsert, key, token, token);
+		if (manual) {
+			connection.commit();
+		}
+	}
+
+	/**
+	 * The state of a row.
+	 *
+	 * @param token the highest token that has been stored
+	 * @param version a number that changes whenever a token is stored
+	 */
+	record Row(long token, long version) {
+	}
+
+}

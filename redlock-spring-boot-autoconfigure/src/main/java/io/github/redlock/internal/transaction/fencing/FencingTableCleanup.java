@@ -1,0 +1,132 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.fencing;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+
+import io.github.redlock.internal.core.concurrent.Nanos;
+import io.github.redlock.internal.core.concurrent.TimeSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * Periodically deletes old rows from the {@link FencingTable}. Tokens are timestamps in
+ * microseconds, so the token of a row tells how old it is. This class is thread-safe.
+ */
+public final class FencingTableCleanup {
+
+	private static final Logger logger = LoggerFactory.getLogger(FencingTableCleanup.class);
+
+	private static final long MAX_INTERVAL_NANOS = Duration.ofHours(1).toNanos();
+
+	/**
+	 * The number of rows to delete in one transaction. It is small, because a locked
+	 * method that needs one of these rows waits until that transaction commits.
+	 */
+	private static final int BATCH_SIZE = 100;
+
+	private final JdbcTemplate jdbc;
+
+	private final TransactionTemplate transaction;
+
+	private final long retentionNanos;
+
+	private final TimeSource time;
+
+	/** Create a cleanup that runs until the given time source is closed. */
+	public FencingTableCleanup(FencingTable table, Duration retention, TimeSource time) {
+		this.jdbc = new JdbcTemplate(table.dataSource());
+		this.transaction = table.dialect().readCommitted(table.dataSource());
+		this.retentionNanos = Nanos.of(retention);
+		this.time = time;
+	}
+
+	/**
+	 * Schedule the first run, unless the database does not support {@code SKIP LOCKED}.
+	 */
+	public void start() {
+		try {
+			// Try the query with a key that matches no row.
+			this.transaction.execute((status) -> lockUnlocked(List.of(""), 0));
+		}
+		catch (BadSqlGrammarException ex) {
+			logger.warn("Old rows cannot be deleted from the fencing table, because the database rejects SKIP LOCKED."
+					+ " Upgrade the database, or regularly delete the rows whose token, a Unix time in microseconds, is"
+					+ " older than redlock.fencing.jdbc.retention. Select their keys first and delete each row by its key, because"
+					+ " a range delete blocks fenced transactions");
+			return;
+		}
+		catch (RuntimeException ex) {
+			logger.debug("Failed to test the cleanup query of the fencing table", ex);
+		}
+		schedule();
+	}
+
+	/** Schedule the next run at a random time, so that instances do not run together. */
+	public void schedule() {
+		long interval = Math.min(this.retentionNanos, MAX_INTERVAL_NANOS);
+		this.time.schedule(ThreadLocalRandom.current().nextLong(interval / 2, interval),
+				() -> this.time.execute(this::run));
+	}
+
+	private void run() {
+		try {
+			int deleted = deleteBelow(this.time.wallClockMicros() - this.retentionNanos / 1000);
+			logger.debug("Deleted {} old rows from the fencing table", deleted);
+		}
+		catch (RuntimeException ex) {
+			logger.warn("Failed to delete old rows from the fencing table; retrying later: {}", ex.toString());
+		}
+		schedule();
+	}
+
+	/**
+	 * Delete the rows whose token is lower than the given one, in small transactions.
+	 * @return the number of deleted rows
+	 */
+	private int deleteBelow(long token) {
+		int deleted = 0;
+		String after = "";
+		while (true) {
+			List<String> keys = this.jdbc.query(
+					"SELECT resource_key FROM redlock_fence WHERE resource_key > ? AND token < ? ORDER BY resource_key LIMIT "
+							+ BATCH_SIZE,
+					(row, number) -> row.getString(1), after, token);
+			if (keys.isEmpty()) {
+				return deleted;
+			}
+			deleted += Objects.requireNonNull(this.transaction.execute((status) -> deleteUnlocked(keys, token)));
+			after = keys.get(keys.size() - 1);
+		}
+	}
+
+	/**
+	 * Delete those of the given rows that no transaction has locked. Waiting for one row
+	 * while holding others could deadlock with the application.
+	 */
+	private int deleteUnlocked(List<String> keys, long token) {
+		List<String> locked = lockUnlocked(keys, token);
+		this.jdbc.batchUpdate("DELETE FROM redlock_fence WHERE resource_key = ?",
+				locked.stream().map((key) -> new Object[] { key }).toList());
+		return locked.size();
+	}
+
+	private List<String> lockUnlocked(List<String> keys, long token) {
+		return this.jdbc.query(
+				"SELECT resource_key FROM redlock_fence WHERE token < " + token + " AND resource_key IN ("
+						+ String.join(", ", Collections.nCopies(keys.size(), "?")) + ") FOR UPDATE SKIP LOCKED",
+				(row, number) -> row.getString(1), keys.toArray());
+	}
+
+}

@@ -1,0 +1,212 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.fencing;
+
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Properties;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.RedlockConfigurationException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.datasource.init.ScriptException;
+import org.springframework.jdbc.datasource.init.ScriptUtils;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Creates the {@link FencingTable} on request, and checks at startup that the table, the
+ * database and the driver can be used.
+ */
+final class FencingTableInitializer {
+
+	private static final Logger logger = LoggerFactory.getLogger(FencingTableInitializer.class);
+
+	/** The errors ER_LOCK_WAIT_TIMEOUT and ER_LOCK_DEADLOCK of MySQL and MariaDB. */
+	private static final Set<Integer> MYSQL_BLOCKED = Set.of(1205, 1213);
+
+	private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
+
+	/** The token of the test row that {@link #rejectTableThatChangesRows} inserts. */
+	private static final long CURRENT_TOKEN = 2;
+
+	/**
+	 * A token below {@link #CURRENT_TOKEN}. Storing it must leave the test row of
+	 * {@link #rejectTableThatChangesRows} unchanged.
+	 */
+	private static final long STALE_TOKEN = CURRENT_TOKEN - 1;
+
+	private static final long VERSION = 1;
+
+	private static final String SHARDING_CONNECTION = "org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection";
+
+	private static final String MYSQL_CONNECTION = "com.mysql.cj.MysqlConnection";
+
+	private FencingTableInitializer() {
+	}
+
+	/** See {@link FencingTable#open} for the arguments and exceptions. */
+	static Traits initialize(DataSource dataSource, Predicate<Boolean> initialize) {
+		try (Connection connection = dataSource.getConnection()) {
+			rejectShardingSphere(connection);
+			DatabaseMetaData metadata = connection.getMetaData();
+			String product = metadata.getDatabaseProductName();
+			FencingDialect dialect = FencingDialect.of(product)
+				.orElseThrow(() -> new RedlockConfigurationException(
+						"The fencing table does not support the database " + product + ".",
+						"Use PostgreSQL, MySQL, MariaDB or H2, or set redlock.fencing.jdbc.enabled=false, store the fencing"
+								+ " token in the protected row before you read it, and check it in each update (see docs/reference/fencing.md)."));
+			boolean autoCommit = connection.getAutoCommit();
+			connection.setAutoCommit(true);
+			boolean embedded = dialect.isEmbedded(metadata);
+			check(connection, dialect, initialize.test(embedded) ? create(connection, dialect) : null);
+			connection.setAutoCommit(autoCommit);
+			boolean closes = timeoutClosesConnection(connection);
+			if (closes) {
+				logger.warn(
+						"The wait for a row of the fencing table does not end with its lock, because queryTimeoutKillsConnection is enabled."
+								+ " Disable that option, or one hung transaction can exhaust the connection pool");
+			}
+			return new Traits(dialect, autoCommit, closes);
+		}
+		catch (SQLException ex) {
+			throw new RedlockConfigurationException("Cannot connect to the database of the fencing table.",
+					"Check the data source, and that the database is running.", ex);
+		}
+	}
+
+	/**
+	 * Return whether Connector/J closes a connection after a query timeout. HikariCP does
+	 * not notice that, and goes on providing the connection to other callers.
+	 */
+	private static boolean timeoutClosesConnection(Connection connection) {
+		try {
+			Class<?> type = ClassUtils.forName(MYSQL_CONNECTION, null);
+			return connection.isWrapperFor(type)
+					&& type.getMethod("getProperties").invoke(connection.unwrap(type)) instanceof Properties settings
+					&& settings.getProperty("queryTimeoutKillsConnection", "").matches("(?i)true|yes");
+		}
+		catch (ReflectiveOperationException | SQLException | RuntimeException ex) {
+			// The driver is not Connector/J, or a wrapper hides it.
+			return false;
+		}
+	}
+
+	private static void rejectShardingSphere(Connection connection) throws SQLException {
+		if (ClassUtils.isPresent(SHARDING_CONNECTION, null)
+				&& connection.isWrapperFor(ClassUtils.resolveClassName(SHARDING_CONNECTION, null))) {
+			throw new RedlockConfigurationException(
+					"The fencing table does not support ShardingSphere, which can commit the token and the data in"
+							+ " different databases and thus lose updates.",
+					"Set redlock.fencing.jdbc.enabled=false. Locks work without the table. To stop a paused holder, store the"
+							+ " fencing token in the protected row before you read it, and check it in each update"
+							+ " (see docs/reference/fencing.md).");
+		}
+	}
+
+	/**
+	 * Create the table, and return a failure instead of throwing it. Another instance may
+	 * have created the table at the same moment, in which case the following check
+	 * passes.
+	 */
+	private static @Nullable ScriptException create(Connection connection, FencingDialect dialect) {
+		try {
+			ScriptUtils.executeSqlScript(connection,
+					new ClassPathResource(dialect.schema(), FencingTableInitializer.class.getClassLoader()));
+			return null;
+		}
+		catch (ScriptException ex) {
+			return ex;
+		}
+	}
+
+	private static void check(Connection connection, FencingDialect dialect, @Nullable ScriptException creation) {
+		try (Statement statement = connection.createStatement()) {
+			statement
+				.executeUpdate("UPDATE redlock_fence SET token = token, version = version WHERE resource_key = ''");
+			if (dialect.reliesOnUpdateCount()) {
+				rejectTableThatChangesRows(connection);
+			}
+		}
+		catch (SQLException | DataAccessException ex) {
+			throw new RedlockConfigurationException(
+					"The fencing table redlock_fence is missing or not writable: "
+							+ String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage())
+								.lines()
+								.findFirst()
+								.orElse(""),
+					"Create the table with the script classpath:" + dialect.schema()
+							+ ((creation == null) ? ", or set redlock.fencing.jdbc.initialize-schema=always" : "")
+							+ ". The application needs SELECT, INSERT, UPDATE and DELETE privileges on the table.",
+					(creation != null) ? creation : ex);
+		}
+	}
+
+	/**
+	 * Check that storing a stale token leaves a row unchanged, using a temporary row that
+	 * is rolled back. On MySQL, {@link FencingTable#store} takes a changed row as proof
+	 * that the token was accepted. A trigger that sets a timestamp on each update changes
+	 * the row even for a stale token, and would therefore let a former holder commit.
+	 */
+	private static void rejectTableThatChangesRows(Connection connection) throws SQLException {
+		String key = UUID.randomUUID().toString();
+		TimedStatements statements = new TimedStatements(new SingleConnectionDataSource(connection, true));
+		Duration timeout = timeoutClosesConnection(connection) ? null : CHECK_TIMEOUT;
+		connection.setAutoCommit(false);
+		try {
+			statements.execute(timeout, PreparedStatement::executeUpdate, FencingDialect.STORE_UNLESS_STALE,
+					FencingDialect.storeArguments(key, CURRENT_TOKEN, VERSION));
+			// A changed row normally counts as 2. MariaDB's system versioning also counts
+			// the history row that it adds, so a higher count also means a change.
+			int count = statements.execute(timeout, PreparedStatement::executeUpdate, FencingDialect.STORE_UNLESS_STALE,
+					FencingDialect.storeArguments(key, STALE_TOKEN, VERSION));
+			if (count >= FencingDialect.ROW_CHANGED) {
+				throw new RedlockConfigurationException(
+						"The fencing table redlock_fence changes rows by itself, which can hide a stale token or snapshot.",
+						"Remove its BEFORE UPDATE triggers and its system versioning.");
+			}
+		}
+		catch (DataAccessException ex) {
+			boolean blocked = FencingDialect.isTimeout(ex)
+					|| (ex.getCause() instanceof SQLException cause && MYSQL_BLOCKED.contains(cause.getErrorCode()));
+			if (!blocked) {
+				throw ex;
+			}
+			logger.warn("The fencing table was not checked for triggers, because another transaction blocks new rows."
+					+ " Verify that resource_key is its primary key, and that it has no BEFORE UPDATE trigger or system versioning");
+		}
+		finally {
+			connection.rollback();
+		}
+	}
+
+	/**
+	 * The properties of the database and its connections, as detected at startup.
+	 *
+	 * @param dialect the SQL dialect of the database
+	 * @param autoCommit whether the data source provides connections with auto-commit
+	 * enabled
+	 * @param timeoutClosesConnection whether the driver closes a connection after a query
+	 * timeout
+	 */
+	record Traits(FencingDialect dialect, boolean autoCommit, boolean timeoutClosesConnection) {
+	}
+
+}

@@ -1,0 +1,618 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.fencing;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockMode;
+import io.github.redlock.internal.core.event.RedlockObserver.Fencing;
+import io.github.redlock.internal.core.options.LockRules;
+import io.github.redlock.internal.scope.DefaultLockHandle;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.dao.QueryTimeoutException;
+import org.springframework.transaction.TransactionTimedOutException;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * The rows of the {@link FencingTable} that one transaction has locked. The simplest
+ * fenced transaction goes through these steps:
+ * <ol>
+ * <li>{@link #fenceScopes} runs before the application's first statement. It stores the
+ * token of each lock, which locks that resource's row, and adds the row to {@link #rows}.
+ * If the row has a higher token, a later holder exists, so the lock is marked as
+ * lost.</li>
+ * <li>The application reads and writes. A successor would wait for the locked row.</li>
+ * <li>{@link #verifyRows} checks, directly before the commit, that the database has not
+ * ended the transaction and unlocked the rows in the meantime.</li>
+ * <li>{@link #committed} moves the keys to {@link #committedKeys}, and {@link #completed}
+ * cleans up.</li>
+ * </ol>
+ * Fencing is <em>late</em> if the transaction may already have run a statement, usually
+ * because the lock was acquired inside the transaction. At {@code REPEATABLE READ}, the
+ * transaction may then read from a snapshot that lacks the previous holder's commit.
+ * PostgreSQL rejects the update of the row in that case. On MySQL and MariaDB, this class
+ * compares the row's version in the snapshot with its current version.
+ * <p>
+ * Apart from {@code rows} and {@code committedKeys}, each collection serves one
+ * situation:
+ *
+ * <pre>
+ * outerRows       REQUIRES_NEW: the outer rows on which an inner transaction relies
+ * lentRows        this transaction's rows on which an inner one has relied
+ * savepoints      NESTED: the number of rows that were locked before each savepoint
+ * HOLDERS         each holder's transaction, which its worker threads look up
+ * registered      the entries of HOLDERS to remove at the end
+ * </pre>
+ *
+ * {@code fenceScopes} records a problem as the {@link #failure()} instead of throwing it,
+ * because Spring does not clean up a transaction whose {@code afterBegin} listener
+ * throws. An instance is modified only by the thread of its transaction.
+ */
+public final class TransactionFence {
+
+	public static final String STALE_SNAPSHOT_FIX = "To avoid this failure, acquire the lock before the transaction begins and"
+			+ " write the protected data only in that transaction. If that data is read only under the lock, you can"
+			+ " instead set READ COMMITTED isolation on the method that begins the transaction (see docs/guide/fencing.md)";
+
+	private static final Logger logger = LoggerFactory.getLogger(TransactionFence.class);
+
+	/**
+	 * For each lock, the open transaction of the thread that holds it. Suppose that this
+	 * thread waits for a worker, which calls {@code fenceTransaction()} in a transaction
+	 * of its own. The worker then waits for the row that the holder has locked, so
+	 * neither can continue. This map lets the worker recognize that and limit its wait.
+	 */
+	private static final Map<DefaultLockHandle, TransactionFence> HOLDERS = new ConcurrentHashMap<>();
+
+	private final @Nullable ManagedDatabase database;
+
+	/** The fence of the suspended transaction, if any. */
+	private final @Nullable TransactionFence outer;
+
+	private final @Nullable Integer declaredIsolation = TransactionSynchronizationManager
+		.getCurrentTransactionIsolationLevel();
+
+	private final Thread thread = Thread.currentThread();
+
+	/**
+	 * The rows that this transaction has locked, by {@linkplain FencingTable#key key}.
+	 */
+	private final Map<String, LockedRow> rows = new HashMap<>();
+
+	/**
+	 * The rows that a suspended outer transaction has locked, by key. This transaction
+	 * cannot lock them again, so it relies on them. See {@link #relyOnOuterRow}.
+	 */
+	private final Map<String, LockedRow> outerRows = new HashMap<>();
+
+	/**
+	 * The rows of this transaction that an inner transaction has used as its
+	 * {@link #outerRows}, by key. After a rollback, {@link #completed} stores them again.
+	 */
+	private final Map<String, LockedRow> lentRows = new HashMap<>();
+
+	/**
+	 * The locks that this transaction has added to {@link #HOLDERS}, and must remove
+	 * again.
+	 */
+	private final List<DefaultLockHandle> registered = new ArrayList<>(1);
+
+	/**
+	 * For each savepoint, the number of rows that were locked before it. A rollback to
+	 * that savepoint undoes the later rows, which must then be stored again.
+	 */
+	private final Map<Object, Integer> savepoints = new HashMap<>();
+
+	/** The keys of the rows that this transaction has committed. */
+	private Set<String> committedKeys = Set.of();
+
+	/** Whether the commit has begun, which changes how a timeout must be reported. */
+	private boolean commitStarted;
+
+	private @Nullable RuntimeException refusal;
+
+	private boolean mayEndEarly;
+
+	/**
+	 * Whether this transaction has fenced a handle, or a lock that it does not keep.
+	 */
+	private boolean manual;
+
+	private boolean checksSnapshot;
+
+	private @Nullable RuntimeException failure;
+
+	private @Nullable String location;
+
+	/**
+	 * Create the fence of the transaction that has just begun.
+	 * @param database the database, or {@code null} if the transaction is not fenced
+	 */
+	public TransactionFence(@Nullable ManagedDatabase database, @Nullable TransactionFence outer) {
+		this.database = database;
+		this.outer = outer;
+	}
+
+	/** Return the exception with which this transaction must be rolled back, if any. */
+	public @Nullable RuntimeException failure() {
+		// If a beforeCommit callback throws a TransactionException, Spring skips the
+		// rollback and restores auto-commit on the connection, which commits the work.
+		// Convert a timeout to a type for which Spring does roll back.
+		return (this.commitStarted && this.failure instanceof TransactionTimedOutException timeout)
+				? new QueryTimeoutException(timeout.getMessage(), timeout) : this.failure;
+	}
+
+	/**
+	 * Return whether this transaction checks for a stale snapshot by comparing the
+	 * versions of a fencing row. That happens only on MySQL and MariaDB, typically for a
+	 * lock that was acquired inside the transaction. The caller uses the result to warn
+	 * that such a transaction can fail under contention.
+	 */
+	public boolean checksSnapshot() {
+		return this.checksSnapshot;
+	}
+
+	/**
+	 * Store the tokens of the given scopes, if they are fenced. An error is not thrown,
+	 * but recorded as the {@link #failure()}.
+	 * @param late whether the transaction may already have read data
+	 * @return {@code false} only if the transaction has no access to the fencing table
+	 */
+	public boolean fenceScopes(List<LockScope> scopes, boolean late) {
+		if (scopes.isEmpty()) {
+			return true;
+		}
+		if (this.database == null || preventsCommit()) {
+			return this.database != null;
+		}
+		List<DefaultLockHandle> locks = locksToFence(scopes);
+		try {
+			FencingTable table = locks.isEmpty() ? null : this.database.fencingTable();
+			if (table != null) {
+				// Tell the client of each lock that a fencing table is in use. The client
+				// needs to know that when a Lock expires without being unlocked, because
+				// its thread must then not commit further writes (see Expiry). Redlock
+				// beans are told at startup, so this call covers the clients that are not
+				// beans.
+				locks.forEach((lock) -> lock.context().enableFencingTable());
+				locks.forEach(this::registerHolder);
+				for (LockScope scope : scopes) {
+					this.manual |= scope.claim().isFenced() && !scope.claim().isKeptByTransaction();
+				}
+				lockRows(this.database, table, locks, late);
+			}
+			return table != null || locks.isEmpty();
+		}
+		catch (RuntimeException ex) {
+			this.database.failures.log(ex);
+			this.failure = ex;
+			return true;
+		}
+	}
+
+	private static List<DefaultLockHandle> locksToFence(List<LockScope> scopes) {
+		return scopes.stream()
+			.filter((scope) -> scope.claim().isFenced())
+			.flatMap((scope) -> scope.locks().stream())
+			.filter((lock) -> lock.isValid() && lock.mode() == LockMode.EXCLUSIVE)
+			.toList();
+	}
+
+	/**
+	 * Refuse the commit if this transaction resumes under a fenced lock whose rows it has
+	 * not locked. That happens if a {@code REQUIRES_NEW} or {@code NOT_SUPPORTED} method
+	 * calls {@code lock()} and leaves {@code unlock()} to its caller. No moment suits
+	 * storing such a token. Storing it now could take the snapshot too early, and storing
+	 * it at the commit would leave the work until then unprotected.
+	 * <p>
+	 * The refusal is also logged, because a test that rolls back never reaches the
+	 * commit.
+	 * @param scopes the scopes that were entered while this transaction was suspended
+	 */
+	public void refuseUnlessFenced(List<LockScope> scopes) {
+		for (DefaultLockHandle lock : locksToFence(scopes)) {
+			if (this.database != null && this.database.fencingTable() != null && !isFenced(lock)) {
+				this.refusal = new IllegalStateException("Cannot fence " + lock.resources() + ": the lock was acquired"
+						+ " while this transaction was suspended (REQUIRES_NEW or NOT_SUPPORTED), and was still held when it"
+						+ " resumed. It must still be unlocked. Do not retry, because inner transactions may have committed."
+						+ " Lock and unlock in the same transaction (call unlock() before commit()). Alternatively, acquire the"
+						+ " lock before the transaction begins (call lock() before the outermost getTransaction()) and write"
+						+ " the protected data only in that transaction, or set fenced = false if the lock protects no data");
+				this.database.failures.log(this.refusal);
+				return;
+			}
+		}
+	}
+
+	private boolean isFenced(DefaultLockHandle lock) {
+		return keys(lock).stream().allMatch((key) -> this.rows.containsKey(key) || this.outerRows.containsKey(key));
+	}
+
+	/** Return whether this transaction relies on a row, or could not be fenced. */
+	public boolean isInUse() {
+		return !this.rows.isEmpty() || !this.outerRows.isEmpty() || preventsCommit();
+	}
+
+	private boolean preventsCommit() {
+		return this.failure != null || this.refusal != null;
+	}
+
+	/**
+	 * Return the exception of {@link #refuseUnlessFenced}, if any. Unlike a
+	 * {@link #failure()}, it must be thrown only by the commit. An earlier exception
+	 * could skip the application's {@code unlock()}, and the lock would be renewed
+	 * forever.
+	 */
+	public @Nullable RuntimeException refusal() {
+		return this.refusal;
+	}
+
+	/** Store the tokens again if the rollback to a savepoint has removed them. */
+	public void fenceAtCommit(List<LockScope> scopes) {
+		this.commitStarted = true;
+		fenceScopes(scopes, true);
+	}
+
+	/**
+	 * Store the token of the given lock in this transaction, for
+	 * {@link LockHandle#fenceTransaction()}. Unlike {@link #fenceScopes}, this method
+	 * throws a failure immediately.
+	 */
+	public void fenceHandle(DefaultLockHandle lock) {
+		if (this.database == null) {
+			throw new IllegalStateException("Cannot fence " + lock.resources() + ": the current transaction is"
+					+ " read-only or does not belong to a JDBC or JPA transaction manager bean. Use a read-write transaction");
+		}
+		FencingTable table = this.database.fencingTable();
+		if (table == null) {
+			throw new IllegalStateException("Cannot fence " + lock.resources() + ": the database of the current"
+					+ " transaction has no fencing table. Set redlock.fencing.jdbc.enabled=true, and use the primary"
+					+ " transaction manager");
+		}
+		try {
+			lock.ensureValid();
+			if (lock.isRequestedByCurrentThread()) {
+				registerHolder(lock);
+			}
+			this.manual = true;
+			lockRows(this.database, table, List.of(lock), true);
+			lock.ensureValid();
+		}
+		catch (RuntimeException ex) {
+			this.failure = ex;
+			throw ex;
+		}
+	}
+
+	private void registerHolder(DefaultLockHandle lock) {
+		if (HOLDERS.putIfAbsent(lock, this) == null) {
+			this.registered.add(lock);
+		}
+	}
+
+	/**
+	 * Return whether the lock's holder has an open transaction on another thread. That
+	 * thread may be waiting for this one, in a deadlock that the database cannot detect.
+	 */
+	private boolean isWorkerOfOpenTransaction(DefaultLockHandle lock) {
+		TransactionFence holder = HOLDERS.get(lock);
+		return holder != null && !holder.thread.equals(this.thread);
+	}
+
+	private void lockRows(ManagedDatabase database, FencingTable table, List<DefaultLockHandle> locks, boolean late) {
+		// Lock the rows in a fixed order, so that transactions cannot deadlock on them.
+		SortedMap<String, DefaultLockHandle> missing = new TreeMap<>();
+		for (DefaultLockHandle lock : locks) {
+			for (String key : keys(lock)) {
+				if (!this.rows.containsKey(key) && !relyOnOuterRow(table, key)) {
+					missing.put(key, lock);
+				}
+			}
+		}
+		if (!late && table.inheritsSnapshots()) {
+			// Without auto-commit, the connection may still have the snapshot of an
+			// earlier query. This transaction has done no work yet, so simply discard
+			// that snapshot, and let the application's first query take a new one.
+			table.endSnapshot();
+		}
+		// At REPEATABLE READ, a transaction that has already read data may have a stale
+		// snapshot. MySQL does not report that, so lockRow must compare the row's version
+		// in the snapshot with its current version. If the pool disables auto-commit, do
+		// so whatever isolation level the transaction declares: an earlier query on this
+		// connection may already have begun the database transaction at the default
+		// level.
+		boolean checkSnapshot = late && !missing.isEmpty() && table.dialect().hidesStaleSnapshots()
+				&& (table.inheritsSnapshots()
+						|| database.isolation(this.declaredIsolation) == Connection.TRANSACTION_REPEATABLE_READ);
+		missing.forEach((key, lock) -> lockRow(table, key, lock, checkSnapshot));
+		this.mayEndEarly |= table.dialect().endsTransactionsImplicitly();
+	}
+
+	private void lockRow(FencingTable table, String key, DefaultLockHandle lock, boolean checkSnapshot) {
+		this.checksSnapshot |= checkSnapshot;
+		long token = lock.fencingToken();
+		// Wait for the row for at most one TTL if the wait could be a deadlock that the
+		// database cannot detect. There are two cases. First, the lock's holder has an
+		// open transaction on another thread, and may be waiting for this thread (see
+		// HOLDERS). Second, the suspended outer transaction has locked a row with the
+		// same key, but relyOnOuterRow has returned false, for example because a failed
+		// statement has aborted that transaction on PostgreSQL. The row can still be
+		// locked if the driver sets savepoints automatically, and this thread would then
+		// wait for itself.
+		boolean bounded = isWorkerOfOpenTransaction(lock) || (this.outer != null && this.outer.rows.containsKey(key));
+		// Also stop waiting when the lock's lease time or maxHold elapses, because the
+		// transaction could then no longer commit. Otherwise, the successors of one hung
+		// transaction would take all connections of the pool. This limit does not apply
+		// if a timeout would close the connection.
+		Duration timeout = table.toleratesTimeouts() ? lock.timeUntilEnd() : null;
+		if (bounded && (timeout == null || lock.ttl().compareTo(timeout) < 0)) {
+			timeout = lock.ttl();
+		}
+		Fencing outcome = Fencing.FAILED;
+		try {
+			long expectedVersion = checkSnapshot ? table.versionInSnapshot(key, timeout) + 1 : 0;
+			Row row = checkSnapshot ? table.storeAndIncrement(key, token, timeout) : table.store(key, token, timeout);
+			Connection connection = table.currentConnection();
+			BooleanSupplier reconnected = table.detectReconnection(connection);
+			String schema = recordsSchema(table) ? table.currentSchema() : null;
+			Supplier<@Nullable Row> current = () -> table.read(connection, schema, key);
+			this.rows.put(key, new LockedRow(this.rows.size(), token, row, connection, current, reconnected));
+			if (row.token() > token) {
+				outcome = Fencing.STALE_TOKEN;
+				lock.learnToken(row.token());
+				lock.lose("the fencing table contains a higher token (" + row.token() + ") than the token of this"
+						+ " lock (" + token + ")", null);
+				if (lock.detectLoss() == null) {
+					// Another thread has released the lock in the meantime, so lose() had
+					// no effect, and the check before the commit would find no loss.
+					// Throw an exception to prevent the commit.
+					throw staleSnapshot(lock, null);
+				}
+			}
+			else if (checkSnapshot && row.version() != expectedVersion) {
+				outcome = Fencing.STALE_SNAPSHOT;
+				throw staleSnapshot(lock, null);
+			}
+			else {
+				outcome = Fencing.ACCEPTED;
+			}
+		}
+		catch (DataAccessException ex) {
+			if (table.dialect().isSerializationFailure(ex)) {
+				outcome = Fencing.STALE_SNAPSHOT;
+				throw staleSnapshot(lock, ex);
+			}
+			if (bounded && isWorkerOfOpenTransaction(lock)) {
+				throw new CannotAcquireLockException("Cannot fence " + lock.resources()
+						+ ": the holder's own transaction is still open on another thread and needs the row of the"
+						+ " fencing table. A worker waits for at most one TTL (" + LockRules.format(lock.ttl())
+						+ "), because the holder may be waiting for it. Wait for workers outside a transaction", ex);
+			}
+			if (table.dialect().isLockTimeout(ex)) {
+				// Spring throws this type for a lock timeout on MySQL, and applications
+				// retry it. Use it for PostgreSQL too.
+				throw new CannotAcquireLockException(waitTimedOut(lock), ex.getCause());
+			}
+			if (timeout != null && FencingDialect.isTimeout(ex)) {
+				throw new QueryTimeoutException(waitTimedOut(lock), ex.getCause());
+			}
+			throw ex;
+		}
+		finally {
+			lock.fenced(outcome);
+		}
+	}
+
+	/**
+	 * Return whether to record a row's schema, so that {@link #verifyRows} finds the row
+	 * after the application has selected another one. That takes two queries, which the
+	 * ordinary transaction on MySQL should not pay for. If the application itself decides
+	 * when to fence or release, it often also selects its tenant inside the transaction.
+	 */
+	private boolean recordsSchema(FencingTable table) {
+		return table.dialect() == FencingDialect.H2 || (table.dialect() == FencingDialect.MYSQL && this.manual);
+	}
+
+	private static String waitTimedOut(DefaultLockHandle lock) {
+		return "Cannot fence " + lock.resources() + ": the wait for its row of the fencing table timed out."
+				+ " A former holder's transaction may still be open: find out why it hangs, and let the database end"
+				+ " idle transactions. On MySQL and MariaDB, a REQUIRES_NEW transaction can also wait for a gap lock"
+				+ " of its own caller, such as a batch that keeps many locks: use READ COMMITTED for that caller, and"
+				+ " read the protected data only under its lock";
+	}
+
+	private static RuntimeException staleSnapshot(DefaultLockHandle lock, @Nullable Throwable cause) {
+		return new OptimisticLockingFailureException("The snapshot of this transaction predates the last commit under"
+				+ " the lock on " + lock.resources() + ". Acquire the lock before the transaction begins. If the"
+				+ " data is read only under the lock, READ COMMITTED isolation also helps. A retry can succeed, unless this"
+				+ " transaction made that commit in a REQUIRES_NEW method: each retry would repeat the commit, so let that"
+				+ " method join this transaction", cause);
+	}
+
+	private static List<String> keys(DefaultLockHandle lock) {
+		String namespace = lock.context().namespace();
+		return lock.resources().stream().map((resource) -> FencingTable.key(namespace, resource)).toList();
+	}
+
+	/**
+	 * Return whether a suspended outer transaction has locked the row, and if so, record
+	 * that this transaction relies on it. Locking the row again would wait forever, and
+	 * is unnecessary, because it already keeps other holders out. The row must be in the
+	 * same table, which is not certain with a data source that routes to several tenants.
+	 */
+	private boolean relyOnOuterRow(FencingTable table, String key) {
+		for (TransactionFence each = this.outer; each != null; each = each.outer) {
+			LockedRow row = each.rows.get(key);
+			if (row != null && each.keepsRowIn(table, row, location(table))) {
+				this.outerRows.put(key, row);
+				each.lentRows.put(key, row);
+				return true;
+			}
+		}
+		return false;
+	}
+
+	private String location(FencingTable table) {
+		if (this.location == null) {
+			this.location = table.location(table.currentConnection());
+		}
+		return this.location;
+	}
+
+	/**
+	 * Return whether an inner transaction can rely on the given row, which this suspended
+	 * transaction has locked. The row must be in the fencing table at {@code location},
+	 * which the inner transaction uses, and an error must not have aborted this
+	 * transaction. The inner transaction checks again before its commit that the row is
+	 * still locked (see {@link #verifyRows}).
+	 */
+	private boolean keepsRowIn(FencingTable table, LockedRow row, String location) {
+		try {
+			this.location = table.location(row.connection);
+			return this.location.equals(location);
+		}
+		catch (DataAccessException ex) {
+			// On PostgreSQL, a statement of this suspended transaction has failed, and
+			// the application continues with REQUIRES_NEW, for example to record the
+			// failure. Unless there is a savepoint, the error has unlocked our rows, so
+			// the inner transaction must lock them itself.
+			if (this.savepoints.isEmpty() && FencingDialect.isAborted(ex)) {
+				return false;
+			}
+			throw ex;
+		}
+	}
+
+	/**
+	 * Record that another transaction manager shares this connection, and can commit it.
+	 * That would unlock the rows, so {@link #verifyRows} must read them again.
+	 */
+	public void expectEarlyEnd() {
+		this.mayEndEarly = true;
+	}
+
+	/**
+	 * Fail if the database has ended a transaction that locked one of the fencing rows,
+	 * without Spring noticing. The row is then unlocked, so the remaining work would
+	 * commit unprotected.
+	 * <p>
+	 * MySQL and H2 end a transaction after a deadlock or a DDL statement, and a database
+	 * can end a suspended outer transaction for being idle. To detect these cases, this
+	 * method reads the rows again and compares them with the state that was stored. It
+	 * also checks whether a JDBC wrapper has reconnected.
+	 */
+	public void verifyRows() {
+		this.outerRows.values().forEach((row) -> verify(row, true));
+		this.rows.values().forEach((row) -> verify(row, this.mayEndEarly));
+	}
+
+	private static void verify(LockedRow row, boolean read) {
+		if (row.reconnected.getAsBoolean() || (read && !row.state.equals(row.current.get()))) {
+			throw new OptimisticLockingFailureException("The transaction that had stored the fencing token"
+					+ " has ended too early, for example after a deadlock, a timeout, a reconnection or an implicit"
+					+ " commit. The remaining work was rolled back. A rollback that bypasses Spring has the same effect:"
+					+ " lock or call fenceTransaction() before you set your own savepoint or, without JPA,"
+					+ " use NESTED propagation. On MySQL and MariaDB, also select the database before the"
+					+ " transaction begins, because a change hides the token (see docs/reference/fencing.md)");
+		}
+	}
+
+	/** Return whether this transaction has locked the rows of the given lock. */
+	public boolean hasLockedRows(DefaultLockHandle lock) {
+		return !this.rows.isEmpty() && this.rows.keySet().containsAll(keys(lock));
+	}
+
+	/** Return whether the commit included the token of each lock of the given scope. */
+	public boolean hasCommitted(LockScope scope) {
+		return !this.committedKeys.isEmpty() && scope.claim().isFenced()
+				&& scope.locks().stream().allMatch((lock) -> this.committedKeys.containsAll(keys(lock)));
+	}
+
+	public void savepoint(Object savepoint) {
+		if (!this.rows.isEmpty()) {
+			this.savepoints.put(savepoint, this.rows.size());
+		}
+	}
+
+	public void rollBackTo(Object savepoint) {
+		int count = this.savepoints.getOrDefault(savepoint, 0);
+		this.rows.values().removeIf((row) -> row.position >= count);
+	}
+
+	/** Record that the transaction has committed, which has unlocked its rows. */
+	public void committed() {
+		if (!this.rows.isEmpty()) {
+			this.committedKeys = Set.copyOf(this.rows.keySet());
+			this.lentRows.keySet().removeAll(this.committedKeys);
+		}
+		unlockRows();
+	}
+
+	private void unlockRows() {
+		this.rows.clear();
+		this.registered.forEach((lock) -> HOLDERS.remove(lock, this));
+	}
+
+	/**
+	 * Record that the transaction has ended. Suppose that an inner transaction has
+	 * committed while relying on one of our rows, and that this transaction is then
+	 * rolled back. The table would show no trace of the inner commit, so a later holder
+	 * would not notice that its snapshot lacks it. Such rows are therefore stored again.
+	 */
+	public void completed() {
+		unlockRows();
+		FencingTable table = (this.database != null && !this.lentRows.isEmpty()) ? this.database.fencingTable() : null;
+		if (table != null) {
+			try {
+				for (Map.Entry<String, LockedRow> lent : this.lentRows.entrySet()) {
+					table.storeAfterRollback(lent.getValue().connection, String.valueOf(this.location), lent.getKey(),
+							lent.getValue().token);
+				}
+			}
+			catch (DataAccessException | SQLException ex) {
+				logger.warn(
+						"Failed to record an inner transaction in the fencing table. A transaction that has read its data before acquiring the lock may overwrite that update: {}",
+						ex.toString());
+			}
+		}
+	}
+
+	/**
+	 * A row that a transaction has locked.
+	 *
+	 * @param position the number of rows that the transaction had locked before this one
+	 * @param token the token of the transaction's lock
+	 * @param state the state in which the transaction has left the row
+	 * @param connection the connection of the transaction
+	 * @param current reads the row again on that connection
+	 * @param reconnected tests whether a reconnection has ended the transaction
+	 */
+	private record LockedRow(int position, long token, Row state, Connection connection,
+			Supplier<@Nullable Row> current, BooleanSupplier reconnected) {
+	}
+
+}

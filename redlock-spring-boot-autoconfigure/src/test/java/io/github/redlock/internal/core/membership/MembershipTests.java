@@ -1,0 +1,206 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.core.membership;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+import io.github.redlock.NodeConflictPolicy;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.core.node.MembershipStore;
+import io.github.redlock.internal.redis.ImmediateLockNode;
+import io.github.redlock.internal.redis.ScriptedRedis;
+import io.github.redlock.support.FakeCluster.Recorder;
+import io.github.redlock.support.TestClients;
+import io.github.redlock.support.VirtualTime;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests for {@link Membership} that run the production Lua scripts in virtual time. */
+class MembershipTests {
+
+	private final VirtualTime time = new VirtualTime();
+
+	private final Random random = new Random(1);
+
+	private final Recorder recorder = new Recorder();
+
+	private final List<ScriptedRedis> servers = Stream
+		.generate(() -> new ScriptedRedis(() -> this.time.elapsed().toMillis()))
+		.limit(5)
+		.toList();
+
+	private final Set<String> hungAddresses = new HashSet<>();
+
+	@Test
+	void lockCallsDoNotWaitForStartupCheck() {
+		start("a1 a2 a3");
+		DefaultRedlock checking = start("a1 a2 a4");
+		assertThat(checking.tryAcquire("free")).isPresent();
+		assertThat(checking.startupConflict()).isNotDone();
+		assertThat(this.time.elapsed()).isZero();
+	}
+
+	@Test
+	void repeatedRestartsDoNotAffectStartupCheck() {
+		start("a1 a2 a3");
+		start("b1 b2 b3");
+		for (int i = 0; i < 40; i++) {
+			this.servers.get(3).wipe();
+			try (DefaultRedlock same = start("a1 a2 a3")) {
+				assertStarted(same);
+			}
+			advanceSeconds(2);
+		}
+		advanceSeconds(10);
+		assertFailsToStart(start("a1 a2 a4"));
+	}
+
+	@Test
+	void misconfiguredInstancesStartingTogetherBothFailAndLeaveNoRecord() {
+		DefaultRedlock running = start("a1 a2 a3");
+		assertFailsToStart(start("a1 a2 a4"), start("a1 a2 a4"));
+		assertThat(this.servers.get(4).pttl("fence:{0}:nodes:redlock:instances")).isNotPositive();
+		advanceSeconds(20);
+		assertThat(running.statusOfNodes().membership().changeBlockedBy()).isEmpty();
+	}
+
+	@Test
+	void reportsConflictOnceWrongNodeIsReachableButAllowsCorrectInstancesToStart() {
+		start("a1 a2 a3");
+		this.hungAddresses.add("a4");
+		DefaultRedlock wrong = start("a1 a2 a4");
+		advanceSeconds(1);
+		assertStarted(wrong);
+		advanceSeconds(60);
+		assertThat(this.recorder.events("nodesConflict")).isEmpty();
+		this.hungAddresses.clear();
+		advanceSeconds(30);
+		assertThat(this.recorder.events("nodesConflict")).hasSize(2);
+		assertStarted(start("a1 a2 a3"));
+	}
+
+	@Test
+	void stoppedInstanceDoesNotDelayStartup() {
+		try (DefaultRedlock old = start("a1 a2 a3")) {
+			old.acquire("held");
+		}
+		assertStarted(start("a1 a2 a4"));
+	}
+
+	@Test
+	void recordOfCrashedInstanceDoesNotFailStartup() {
+		start("b1 b2 b3");
+		this.hungAddresses.addAll(Set.of("b1", "b2", "b3"));
+		DefaultRedlock next = start("a1 a2 a4");
+		advanceSeconds(14);
+		assertStarted(next);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "held,true", "extended,true", "left,true", "released,false" })
+	void crashedInstanceBlocksNodeListChangeOnlyWhileItsKeysRemain(String lock, boolean blocks) {
+		DefaultRedlock old = start("b1 b2 b3");
+		Duration tenMinutes = Duration.ofMinutes(10);
+		switch (lock) {
+			case "held" -> old.acquire("job", tenMinutes);
+			case "extended" -> old.acquire("job").extend(tenMinutes);
+			case "left" -> {
+				old.acquire("job").releaseAfter(tenMinutes);
+				advanceSeconds(5);
+			}
+			default -> {
+				old.acquire("job", tenMinutes).release();
+				advanceSeconds(5);
+			}
+		}
+		this.hungAddresses.addAll(Set.of("b1", "b2", "b3"));
+		DefaultRedlock next = start("a1 a2 a3 a4");
+		advanceSeconds(590);
+		assertThat(next.statusOfNodes().membership().changeBlockedBy().isPresent()).isEqualTo(blocks);
+		advanceSeconds(60);
+		assertThat(next.statusOfNodes().membership().changeBlockedBy()).isEmpty();
+	}
+
+	@Test
+	void nodeListChangeIsBlockedUntilQuorumConfirmsTwoConsecutiveHeartbeats() {
+		DefaultRedlock redlock = start("a1 a2 a3");
+		this.hungAddresses.addAll(Set.of("a1", "a2"));
+		advanceSeconds(6);
+		this.hungAddresses.clear();
+		advanceSeconds(5);
+		assertThat(redlock.statusOfNodes().membership().changeBlockedBy()).isPresent();
+		advanceSeconds(5);
+		assertThat(redlock.statusOfNodes().membership().changeBlockedBy()).isEmpty();
+	}
+
+	/**
+	 * Start an instance with the given space-separated node addresses. The digit in an
+	 * address selects the server, so {@code a1} and {@code b1} refer to the same server.
+	 */
+	private DefaultRedlock start(String addresses) {
+		DefaultRedlock redlock = TestClients.builder()
+			.nodes(Stream.of(addresses.split(" ")).map(Node::new).toList())
+			.time(this.time)
+			.random(this.random)
+			.listener(this.recorder)
+			.onConflictingNodes(NodeConflictPolicy.FAIL)
+			.assemble();
+		advanceSeconds(0);
+		return redlock;
+	}
+
+	private void advanceSeconds(int seconds) {
+		this.time.advance(Duration.ofSeconds(seconds));
+	}
+
+	private static void assertStarted(DefaultRedlock redlock) {
+		assertThat(redlock.startupConflict()).isCompletedWithValue(Optional.empty());
+	}
+
+	private void assertFailsToStart(DefaultRedlock... instances) {
+		advanceSeconds(12);
+		assertThat(instances).allSatisfy(
+				(instance) -> assertThat(instance.startupConflict()).isCompletedWithValueMatching(Optional::isPresent));
+		assertThat(this.recorder.events("nodesConflict")).isEmpty();
+	}
+
+	private final class Node extends ImmediateLockNode implements MembershipStore {
+
+		private Node(String address) {
+			super(address, MembershipTests.this.servers.get(address.charAt(1) - '0'));
+		}
+
+		@Override
+		public String address() {
+			return name();
+		}
+
+		@Override
+		public int fences() {
+			return 1;
+		}
+
+		@Override
+		public CompletionStage<List<String>> exchange(String group, String instance, String record, Duration lifetime,
+				String marker) {
+			return MembershipTests.this.hungAddresses.contains(name()) ? new CompletableFuture<>()
+					: super.exchange(group, instance, record, lifetime, marker);
+		}
+
+	}
+
+}

@@ -1,0 +1,109 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.core.quorum;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.NoQuorumException;
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeLockNode;
+import io.github.redlock.support.LogCapture;
+import io.github.redlock.support.TestClients;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/**
+ * Tests for the default {@link CommandTimeout}, and for the limits that derive from it.
+ */
+class CommandTimeoutTests {
+
+	private static final Duration STALL = Duration.ofMillis(1500);
+
+	private static DefaultRedlock client(FakeCluster cluster, Consumer<DefaultRedlockBuilder> customizer) {
+		DefaultRedlockBuilder builder = TestClients.builder().nodes(cluster.nodes()).time(cluster.time());
+		customizer.accept(builder);
+		DefaultRedlock redlock = builder.assemble();
+		cluster.time().advance(Duration.ZERO);
+		return redlock;
+	}
+
+	private static DefaultRedlock client(FakeCluster cluster) {
+		return client(cluster, (builder) -> {
+		});
+	}
+
+	private static void stall(FakeCluster cluster) {
+		cluster.nodes().forEach((node) -> cluster.time().schedule(STALL.toNanos(), node.freeze()::thaw));
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2 })
+	void stallFailsNoAttemptIfNoNodeMayFail(int nodes) {
+		FakeCluster cluster = new FakeCluster(nodes);
+		DefaultRedlock redlock = client(cluster);
+		stall(cluster);
+		assertThat(redlock.tryAcquire("a")).isPresent();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, , 2200", "2, , 2200", "3, , 400", "1, PT2S, 4000", "3, PT0.7S, 1400" })
+	void connectionOutlastsItsRequest(int nodes, Duration configured, long expected) {
+		assertThat(CommandTimeout.of(configured, nodes).readTimeout()).hasMillis(expected);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, , 2000", "2, , 2000", "3, , 200", "1, 200, 200", "3, 700, 700" })
+	void silentNodesFailAttemptAfterTimeout(int nodes, Long configured, long expected) {
+		FakeCluster cluster = new FakeCluster(nodes);
+		DefaultRedlock redlock = client(cluster,
+				(builder) -> Optional.ofNullable(configured)
+					.map(Duration::ofMillis)
+					.ifPresent(builder::commandTimeout));
+		cluster.nodes().forEach(FakeLockNode::freeze);
+		assertThatExceptionOfType(NoQuorumException.class).isThrownBy(() -> redlock.tryAcquire("a"));
+		assertThat(cluster.time().elapsed()).hasMillis(expected);
+	}
+
+	@Test
+	void grantThatArrivesAfterItsTtlDoesNotCount() {
+		FakeCluster cluster = new FakeCluster(1);
+		DefaultRedlock redlock = client(cluster);
+		stall(cluster);
+		LockOptions options = LockOptions.builder().ttl(Duration.ofSeconds(1)).waitTime(Duration.ZERO).build();
+		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", options));
+		cluster.time().advance(Duration.ofMillis(10));
+		assertThat(cluster.holding("a")).isZero();
+	}
+
+	@Test
+	void stallDoesNotLengthenTheGracePeriodOfSplitVote() {
+		FakeCluster cluster = new FakeCluster(2);
+		DefaultRedlock redlock = client(cluster);
+		cluster.node(0).hold("a", "other", Duration.ofMinutes(1));
+		stall(cluster);
+		assertThat(redlock.tryAcquire("a")).isEmpty();
+		assertThat(cluster.time().elapsed()).isLessThan(Duration.ofSeconds(2));
+	}
+
+	@Test
+	void longerDefaultDoesNotWarnAboutMoreTtls() {
+		DefaultRedlock redlock = client(new FakeCluster(1));
+		assertThat(LogCapture.during(() -> redlock.acquire("a", Duration.ofMillis(600)))).isEmpty();
+		assertThat(LogCapture.during(() -> redlock.acquire("b", Duration.ofMillis(599)))).hasSize(1);
+	}
+
+}

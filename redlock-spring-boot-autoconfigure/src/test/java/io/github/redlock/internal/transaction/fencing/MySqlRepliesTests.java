@@ -1,0 +1,187 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.fencing;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLSyntaxErrorException;
+import java.sql.SQLTimeoutException;
+import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.scope.DefaultLockHandle;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.LogCapture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.Answers;
+
+import org.springframework.dao.QueryTimeoutException;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willAnswer;
+import static org.mockito.Mockito.mock;
+
+/**
+ * Tests {@link FencingTable} with the update counts and errors of MySQL that H2 does not
+ * have. {@code MySqlUpsertIT} uses real servers.
+ */
+class MySqlRepliesTests {
+
+	private final DataSource dataSource = mock(Answers.RETURNS_DEEP_STUBS);
+
+	/** The only statement, as if a driver or pool had cached it. */
+	private final PreparedStatement statement = mock();
+
+	private int queryTimeout;
+
+	@BeforeEach
+	void connect() throws SQLException {
+		Connection connection = this.dataSource.getConnection();
+		given(connection.getMetaData().getDatabaseProductName()).willReturn("MySQL");
+		given(connection.prepareStatement(any())).willReturn(this.statement);
+		willAnswer((call) -> this.queryTimeout = call.getArgument(0)).given(this.statement).setQueryTimeout(anyInt());
+		given(this.statement.getQueryTimeout()).will((call) -> this.queryTimeout);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "0, 9", "1, 9", "2, 5", "3, 9" })
+	void readsRowUnlessUpdateCountProvesChange(int count, long expectedToken) throws SQLException {
+		FencingTable table = open();
+		ResultSet successor = mock();
+		given(successor.next()).willReturn(true, false);
+		given(successor.getLong(1)).willReturn(9L);
+		given(this.statement.executeQuery()).willReturn(successor);
+		given(this.statement.executeUpdate()).willReturn(count);
+		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource))
+			.executeWithoutResult((status) -> assertThat(table.store("key", 5, null).token()).isEqualTo(expectedToken));
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 2, 3 })
+	void rejectsTableWhoseRowIsChangedByStaleToken(int count) throws SQLException {
+		given(this.statement.executeUpdate()).willReturn(1, count);
+		assertThatExceptionOfType(RedlockConfigurationException.class).isThrownBy(this::open)
+			.withMessageContaining("changes rows by itself");
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 1 })
+	void acceptsPlainTableWithoutWarning(int count) throws SQLException {
+		given(this.statement.executeUpdate()).willReturn(1, count);
+		assertThat(LogCapture.during(this::open)).isEmpty();
+	}
+
+	@ParameterizedTest
+	@MethodSource
+	void skipsBlockedCheckWithWarning(SQLException error) throws SQLException {
+		given(this.statement.executeUpdate()).willThrow(error);
+		assertThat(LogCapture.during(this::open)).singleElement().asString().contains("not checked for triggers");
+		then(this.statement).should().setQueryTimeout(2);
+	}
+
+	static Stream<SQLException> skipsBlockedCheckWithWarning() {
+		return Stream.of(new SQLTimeoutException(), new SQLException("Interrupted", "70100", 1317),
+				new SQLException("Lock wait timeout", "HY000", 1205), new SQLException("Deadlock", "40001", 1213));
+	}
+
+	@ParameterizedTest
+	@MethodSource
+	void reportsRootCauseOfOtherError(SQLException error) throws SQLException {
+		given(this.statement.executeUpdate()).willThrow(error);
+		assertThatExceptionOfType(RedlockConfigurationException.class).isThrownBy(this::open)
+			.withMessageContaining("not writable: " + error.getMessage());
+	}
+
+	static Stream<SQLException> reportsRootCauseOfOtherError() {
+		return Stream.of(new SQLSyntaxErrorException("INSERT command denied", "42000", 1142),
+				new SQLTransientConnectionException("Connection reset"));
+	}
+
+	@ParameterizedTest
+	@CsvSource(textBlock = """
+			# renewed, kept, maxHold, other timeout, expected
+			false, false,     ,  0,  8
+			false, false,     , 20,  8
+			false, false,     ,  3,  3
+			false, false, PT5S,  0,  3
+			false, true,  PT1M,  0, 58
+			false, true,      ,  0,
+			true,  false, PT1M,  0, 58
+			true,  false,     ,  0,
+			""")
+	void waitsForRowUntilLockMustEnd(boolean renewed, boolean kept, Duration maxHold, int otherTimeout,
+			Integer expected) throws SQLException {
+		FakeCluster cluster = new FakeCluster(1);
+		LockOptions.Builder options = LockOptions.builder().ttl(Duration.ofSeconds(10)).autoExtend(renewed);
+		Optional.ofNullable(maxHold).ifPresent(options::maxHold);
+		DefaultLockHandle lock = (DefaultLockHandle) cluster.client().acquire("a", options.build());
+		lock.state().setKept(kept);
+		cluster.time().advance(Duration.ofMillis(2500));
+		FencingTable table = open();
+		List<Integer> timeouts = new ArrayList<>();
+		this.queryTimeout = otherTimeout;
+		given(this.statement.executeUpdate()).will((call) -> {
+			timeouts.add(this.queryTimeout);
+			throw new SQLTimeoutException();
+		});
+		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource)).executeWithoutResult((status) -> {
+			TransactionFence fence = new TransactionFence(new ManagedDatabase(this.dataSource, () -> table), null);
+			assertThatExceptionOfType(QueryTimeoutException.class).isThrownBy(() -> fence.fenceHandle(lock))
+				.matches((ex) -> ex.getMessage().contains("former holder") == (expected != null));
+			fence.completed();
+		});
+		assertThat(timeouts).containsExactly((expected != null) ? expected : otherTimeout);
+		assertThat(this.queryTimeout).isEqualTo(otherTimeout);
+	}
+
+	@Test
+	void startupCheckLeavesNoTimeoutOnCachedStatement() {
+		open();
+		assertThat(this.queryTimeout).isZero();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 1 })
+	void timeoutOfTransactionAppliesButDoesNotStayOnCachedStatement(int defaultOfPool) throws SQLException {
+		FencingTable table = open();
+		this.queryTimeout = defaultOfPool;
+		given(this.statement.executeUpdate()).will((call) -> {
+			assertThat(this.queryTimeout).isBetween(30, 60);
+			return 2;
+		});
+		TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(this.dataSource));
+		transaction.setTimeout(60);
+		transaction.executeWithoutResult((status) -> table.store("key", 5, null));
+		assertThat(this.queryTimeout).isEqualTo(defaultOfPool);
+	}
+
+	private FencingTable open() {
+		return FencingTable.open(this.dataSource, (embedded) -> false);
+	}
+
+}

@@ -1,0 +1,106 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.fencing;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.mockito.AdditionalAnswers;
+
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.mockingDetails;
+
+/** Tests how {@link FencingTable} interprets the update count of MySQL's upsert. */
+abstract class MySqlUpsertContract {
+
+	private final String key = UUID.randomUUID().toString();
+
+	private FencingTable table;
+
+	private TransactionTemplate transaction;
+
+	private Connection connection;
+
+	private long statements;
+
+	abstract DataSource dataSource();
+
+	@BeforeEach
+	void openTable() {
+		DataSource recorded = new DelegatingDataSource(dataSource()) {
+
+			@Override
+			public Connection getConnection() throws SQLException {
+				MySqlUpsertContract.this.connection = mock(Connection.class,
+						AdditionalAnswers.delegatesTo(super.getConnection()));
+				return MySqlUpsertContract.this.connection;
+			}
+
+		};
+		FencingTable.open(recorded, (embedded) -> true);
+		this.table = new FencingTable(recorded, new FencingTableInitializer.Traits(FencingDialect.MYSQL, true, false));
+		this.transaction = new TransactionTemplate(new DataSourceTransactionManager(recorded));
+	}
+
+	@Test
+	void storesFirstToken() {
+		assertThat(store(5).token()).isEqualTo(5);
+	}
+
+	@Test
+	void storesCurrentOrHigherTokenWithOneStatementAndChangesVersion() {
+		List<Long> versions = new ArrayList<>(List.of(store(5).version()));
+		for (long token : List.of(5, 5, 6)) {
+			Row row = store(token);
+			assertThat(row.token()).isEqualTo(token);
+			assertThat(this.statements).isOne();
+			versions.add(row.version());
+		}
+		assertThat(versions).doesNotHaveDuplicates();
+	}
+
+	@Test
+	void returnsUnchangedRowForStaleToken() {
+		Row successor = store(5);
+		assertThat(store(4)).isEqualTo(successor);
+	}
+
+	@Test
+	void incrementsVersionThatClientHasChosen() {
+		long version = store(5).version();
+		this.transaction.executeWithoutResult((status) -> {
+			assertThat(this.table.versionInSnapshot(this.key, null)).isEqualTo(version);
+			assertThat(this.table.storeAndIncrement(this.key, 6, null)).isEqualTo(new Row(6, version + 1));
+		});
+	}
+
+	/** Store a token, and check the result as the check before the commit does. */
+	Row store(long token) {
+		return this.transaction.execute((status) -> {
+			Row row = this.table.store(this.key, token, null);
+			this.statements = mockingDetails(this.connection).getInvocations()
+				.stream()
+				.filter((call) -> call.getMethod().getName().equals("prepareStatement"))
+				.count();
+			assertThat(this.table.read(this.connection, null, this.key)).isEqualTo(row);
+			return row;
+		});
+	}
+
+}

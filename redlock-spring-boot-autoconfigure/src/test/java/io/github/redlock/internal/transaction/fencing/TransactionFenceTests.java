@@ -1,0 +1,293 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.fencing;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.DistributedReentrantLock;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.internal.scope.DefaultLockHandle;
+import io.github.redlock.internal.transaction.TransactionGuard;
+import io.github.redlock.internal.transaction.Warnings;
+import io.github.redlock.support.AutoCloseExtension;
+import io.github.redlock.support.DatabaseServer;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.LogCapture;
+import io.github.redlock.support.VirtualTime;
+import io.github.redlock.test.InMemoryLocks;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.InOrder;
+
+import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.dao.QueryTimeoutException;
+import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.Isolation;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.junit.jupiter.params.provider.Arguments.argumentSet;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willAnswer;
+import static org.mockito.BDDMockito.willReturn;
+import static org.mockito.BDDMockito.willThrow;
+import static org.mockito.Mockito.inOrder;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.spy;
+import static org.mockito.Mockito.times;
+
+/**
+ * Tests for the checks of {@link TransactionFence} that MySQL needs. H2 stands in for it,
+ * so that the default build covers them. The module {@code database-tests} uses real
+ * servers.
+ */
+class TransactionFenceTests {
+
+	@RegisterExtension
+	private final AutoCloseExtension opened = new AutoCloseExtension();
+
+	private final JdbcTemplate jdbc = this.opened.add(DatabaseServer.h2()).jdbc();
+
+	private final DataSource dataSource = this.jdbc.getDataSource();
+
+	private final FencingTable table = spy(FencingTable.open(this.dataSource, (embedded) -> true));
+
+	private final FencingDialect dialect = spy(this.table.dialect());
+
+	private final LockHandle lock = this.opened.add(InMemoryLocks.create()).getRedlock().acquire("a");
+
+	@BeforeEach
+	void spyOnDialect() {
+		willReturn(this.dialect).given(this.table).dialect();
+	}
+
+	@Test
+	void rejectsSnapshotThatLacksTheLastCommit() {
+		commitTwiceAndHaveSnapshotAt(1);
+		assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(this::commit)
+			.withMessageContainingAll("snapshot", "before the transaction begins", "READ COMMITTED");
+	}
+
+	@Test
+	void leaseSetsNoTimeoutThatWouldCloseTheConnection() {
+		willReturn(false).given(this.table).toleratesTimeouts();
+		LockHandle lease = this.opened.add(InMemoryLocks.create()).getRedlock().acquire("b", Duration.ofMinutes(1));
+		transaction((fence) -> fence.fenceHandle((DefaultLockHandle) lease));
+		then(this.table).should(never()).store(any(), anyLong(), any(Duration.class));
+	}
+
+	static Stream<Arguments> failedWaitForRowEndsTransactionBeforeItsCallback() {
+		return Stream.of(
+				argumentSet("query timeout", new QueryTimeoutException("blocked"), QueryTimeoutException.class),
+				argumentSet("lock_timeout", new UncategorizedSQLException("", "", new SQLException("", "55P03")),
+						CannotAcquireLockException.class),
+				argumentSet("stale snapshot", new UncategorizedSQLException("", "", new SQLException("", "40001")),
+						OptimisticLockingFailureException.class));
+	}
+
+	@ParameterizedTest
+	@MethodSource
+	void failedWaitForRowEndsTransactionBeforeItsCallback(RuntimeException error, Class<? extends Throwable> expected) {
+		willThrow(error).given(this.table).store(any(), anyLong(), any());
+		DataSourceTransactionManager manager = guardedManager();
+		Redlock redlock = this.opened.add(InMemoryLocks.create()).getRedlock();
+		TransactionTemplate inner = new TransactionTemplate(manager);
+		inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+		AtomicInteger runs = new AtomicInteger();
+		Runnable failing = () -> assertThatExceptionOfType(expected)
+			.isThrownBy(() -> redlock.run("b", (lock) -> inner.execute((status) -> runs.incrementAndGet())));
+		failing.run();
+		assertThat(runs).hasValue(0);
+
+		TransactionTemplate suspended = new TransactionTemplate(manager);
+		suspended.setReadOnly(true);
+		suspended.executeWithoutResult((status) -> failing.run());
+		assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+		assertThat(redlock.status().held()).isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void unlockReportsRollbackIfLeaseEndsDuringWaitForRow(boolean kept) {
+		FakeCluster cluster = new FakeCluster(1);
+		willAnswer((call) -> {
+			cluster.time().advance(call.getArgument(2));
+			throw new QueryTimeoutException("blocked");
+		}).given(this.table).store(any(), anyLong(), any());
+		DataSourceTransactionManager manager = guardedManager();
+		DistributedReentrantLock lease = cluster.client()
+			.getLock("b", LockOptions.builder().releaseAfterTransaction(kept).build());
+		lease.lock(1, TimeUnit.SECONDS);
+		assertThatExceptionOfType(QueryTimeoutException.class)
+			.isThrownBy(() -> new TransactionTemplate(manager).execute((status) -> null));
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(lease::unlock)
+			.matches(LockLostException::isRolledBack);
+	}
+
+	@Test
+	void rejectsStaleTokenOfLockThatIsReleasedDuringWaitForRow() {
+		willAnswer((call) -> {
+			this.lock.release();
+			return new FencingTable.Row(this.lock.fencingToken() + 1, 1);
+		}).given(this.table).store(any(), anyLong(), any());
+		assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(this::commit);
+	}
+
+	@Test
+	void acceptsSnapshotThatIncludesTheLastCommit() {
+		commitTwiceAndHaveSnapshotAt(2);
+		assertThatNoException().isThrownBy(this::commit);
+	}
+
+	@Test
+	void checksSnapshotAtDeclaredIsolationAlthoughDefaultIsReadCommitted() {
+		commitTwiceAndHaveSnapshotAt(1);
+		Redlock redlock = this.opened.add(InMemoryLocks.create()).getRedlock();
+		TransactionTemplate template = new TransactionTemplate(guardedManager());
+		Runnable lockInside = () -> template
+			.executeWithoutResult((status) -> redlock.run("a", LockHandle::ensureValid));
+		// The first transaction also caches the default level.
+		lockInside.run();
+		template.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+		assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(lockInside::run);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "true, 1", "false, 0" })
+	void endsOnlyAnInheritedSnapshotBeforeStoringToken(boolean inherited, int ends) {
+		willReturn(inherited).given(this.table).inheritsSnapshots();
+		Redlock redlock = this.opened.add(InMemoryLocks.create()).getRedlock();
+		TransactionTemplate template = new TransactionTemplate(guardedManager());
+		// Ending the snapshot for the inner lock would commit the work so far.
+		redlock.run("b",
+				(lock) -> template.executeWithoutResult((status) -> redlock.run("c", LockHandle::ensureValid)));
+		InOrder order = inOrder(this.table);
+		then(this.table).should(order, times(ends)).endSnapshot();
+		then(this.table).should(order, times(2)).store(any(), anyLong(), any());
+	}
+
+	private DataSourceTransactionManager guardedManager() {
+		DataSourceTransactionManager manager = new DataSourceTransactionManager(this.dataSource);
+		new TransactionGuard(new Warnings(false), () -> this.table, (resource) -> false)
+			.postProcessAfterInitialization(manager, "manager");
+		return manager;
+	}
+
+	private void commitTwiceAndHaveSnapshotAt(long version) {
+		commit();
+		commit();
+		willReturn(true).given(this.dialect).hidesStaleSnapshots();
+		willReturn(version).given(this.table).versionInSnapshot(any(), any());
+	}
+
+	@Test
+	void rejectsCommitOnlyIfRowHasChangedAfterImplicitCommit() {
+		transaction((fence) -> {
+			this.jdbc.execute("COMMIT");
+			fence.verifyRows();
+			this.jdbc.update("UPDATE redlock_fence SET version = version + 1");
+			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(fence::verifyRows);
+		});
+	}
+
+	@Test
+	void logsEachKindOfFailureOncePerMinute() {
+		AtomicLong now = new AtomicLong();
+		FencingFailureLog log = new FencingFailureLog(now::get);
+		assertThat(LogCapture.during(() -> {
+			for (int i = 0; i < 3; i++) {
+				log.log(new OptimisticLockingFailureException("stale"));
+				log.log(new IllegalStateException("other"));
+				log.log(new IllegalStateException(new SQLException("read-only", "HY000", 1290)));
+				log.log(new IllegalStateException(new SQLException("lock wait timeout", "HY000", 1205)));
+			}
+			now.addAndGet(FencingFailureLog.INTERVAL_NANOS);
+			log.log(new OptimisticLockingFailureException("stale"));
+		})).hasSize(5).last().asString().contains("2 similar failures");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "REPEATABLE_READ, true", "READ_COMMITTED, false" })
+	void warningNamesEachTransactionAndPredictsFailuresOnlyIfSnapshotIsChecked(Isolation isolation, boolean checked) {
+		willReturn(true).given(this.dialect).hidesStaleSnapshots();
+		willReturn(0L, 1L, 2L).given(this.table).versionInSnapshot(any(), any());
+		DataSourceTransactionManager manager = new DataSourceTransactionManager(this.dataSource);
+		new TransactionGuard(new Warnings(true), () -> this.table, (resource) -> false)
+			.postProcessAfterInitialization(manager, "manager");
+		Redlock redlock = this.opened.add(InMemoryLocks.create()).getRedlock();
+		List<String> warnings = LogCapture.during(() -> Stream.of("Orders.pay", "Orders.pay", null).forEach((name) -> {
+			TransactionTemplate template = new TransactionTemplate(manager);
+			template.setName(name);
+			template.setIsolationLevel(isolation.value());
+			template.executeWithoutResult((status) -> redlock.run("b", LockHandle::ensureValid));
+		}));
+		assertThat(warnings).satisfiesExactly((first) -> assertThat(first).contains("(Orders.pay)"),
+				(second) -> assertThat(second).contains("transaction (" + getClass().getName()));
+		assertThat(warnings).allMatch((warning) -> checked == (warning.contains("contended calls will fail")
+				&& warning.contains("READ COMMITTED")));
+	}
+
+	@Test
+	void cleanupWarnsOnceAndStopsOnlyIfDatabaseRejectsItsQuery() {
+		VirtualTime time = new VirtualTime();
+		TransactionTemplate transaction = spy(this.dialect.readCommitted(this.dataSource));
+		willReturn(transaction).given(this.dialect).readCommitted(any());
+		FencingTableCleanup cleanup = new FencingTableCleanup(this.table, Duration.ofDays(1), time);
+		assertThat(LogCapture.during(cleanup::start)).isEmpty();
+		assertThat(time.scheduled()).isOne();
+		willThrow(new BadSqlGrammarException("", "", new SQLException())).given(transaction).execute(any());
+		assertThat(LogCapture.during(cleanup::start)).singleElement().asString().contains("SKIP LOCKED");
+		assertThat(time.scheduled()).isOne();
+	}
+
+	private void commit() {
+		transaction(TransactionFence::verifyRows);
+	}
+
+	private void transaction(Consumer<TransactionFence> work) {
+		TransactionTemplate template = new TransactionTemplate(new DataSourceTransactionManager(this.dataSource));
+		template.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+		template.executeWithoutResult((status) -> {
+			TransactionFence fence = new TransactionFence(new ManagedDatabase(this.dataSource, () -> this.table), null);
+			try {
+				fence.fenceHandle((DefaultLockHandle) this.lock);
+				work.accept(fence);
+			}
+			finally {
+				fence.completed();
+			}
+		});
+	}
+
+}

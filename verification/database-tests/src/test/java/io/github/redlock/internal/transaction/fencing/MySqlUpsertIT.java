@@ -1,0 +1,196 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.fencing;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import com.alibaba.druid.pool.DruidDataSource;
+import com.zaxxer.hikari.HikariDataSource;
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.support.DatabaseServer;
+import io.github.redlock.support.LogCapture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/** Runs MySQL's upsert with each driver and its settings for update counts. */
+@Tag("long")
+@ParameterizedClass
+@CsvSource(textBlock = """
+		MySQL,   mysql,   useAffectedRows=false,   ''
+		MySQL,   mysql,   useAffectedRows=true,    ''
+		MySQL,   mysql,   useServerPrepStmts=true, ''
+		MySQL,   mysql,   useAffectedRows=false,   wall
+		MySQL,   mariadb, useAffectedRows=false,   ''
+		MySQL,   mariadb, useAffectedRows=true,    ''
+		MariaDB, mariadb, useAffectedRows=false,   ''
+		MariaDB, mariadb, useAffectedRows=true,    ''
+		MariaDB, mariadb, useServerPrepStmts=true, ''
+		MariaDB, mariadb, useAffectedRows=false,   wall
+		""")
+class MySqlUpsertIT extends MySqlUpsertContract {
+
+	private static DatabaseServer mysql;
+
+	private static DatabaseServer mariadb;
+
+	private final DruidDataSource dataSource = new DruidDataSource();
+
+	private final DatabaseServer server;
+
+	MySqlUpsertIT(String server, String driver, String setting, String filter) throws SQLException {
+		this.server = server.equals("MySQL") ? mysql : mariadb;
+		String url = this.server.url();
+		this.dataSource.setUrl(url.replaceAll("jdbc:\\w+(:[^?]*).*", "jdbc:" + driver + "$1?" + setting));
+		this.dataSource.setUsername(DatabaseServer.USER);
+		this.dataSource.setFilters(filter);
+		// LAST_INSERT_ID() belongs to a connection.
+		this.dataSource.setMaxActive(1);
+	}
+
+	@BeforeAll
+	static void start() {
+		mysql = DatabaseServer.mysql();
+		mariadb = DatabaseServer.mariadb();
+	}
+
+	@AfterAll
+	static void stop() {
+		Stream.of(mysql, mariadb).filter(Objects::nonNull).forEach(DatabaseServer::close);
+	}
+
+	@AfterEach
+	void closePool() {
+		this.dataSource.close();
+	}
+
+	@Override
+	DataSource dataSource() {
+		return this.dataSource;
+	}
+
+	@Test
+	void rejectsTableOnlyIfTriggerChangesItsRows() {
+		JdbcTemplate admin = this.server.jdbc();
+		admin.execute("ALTER TABLE redlock_fence ADD updates INT NOT NULL DEFAULT 0");
+		try {
+			FencingTable.open(this.dataSource, (embedded) -> false);
+			assertThat(admin.queryForList("SELECT * FROM redlock_fence WHERE token = 2")).isEmpty();
+			admin.execute(
+					"CREATE TRIGGER counter BEFORE UPDATE ON redlock_fence FOR EACH ROW SET NEW.updates = OLD.updates + 1");
+			assertTableIsRejected();
+		}
+		finally {
+			admin.execute("DROP TABLE redlock_fence");
+		}
+	}
+
+	@Test
+	void rejectsTableWithSystemVersioning() {
+		assumeTrue(this.server.equals(mariadb), "Only MariaDB has system versioning");
+		this.server.jdbc().execute("ALTER TABLE redlock_fence ADD SYSTEM VERSIONING");
+		try {
+			assertTableIsRejected();
+		}
+		finally {
+			this.server.jdbc().execute("DROP TABLE redlock_fence");
+		}
+	}
+
+	private void assertTableIsRejected() {
+		assertThatExceptionOfType(RedlockConfigurationException.class)
+			.isThrownBy(() -> FencingTable.open(this.dataSource, (embedded) -> false))
+			.withMessageContaining("changes rows by itself");
+	}
+
+	@Test
+	void leavesLastInsertIdAlone() {
+		JdbcTemplate jdbc = new JdbcTemplate(this.dataSource);
+		jdbc.execute("SELECT LAST_INSERT_ID(42)");
+		Stream.of(5, 6, 4).forEach(this::store);
+		assertThat(jdbc.queryForObject("SELECT LAST_INSERT_ID()", Long.class)).isEqualTo(42);
+	}
+
+	@Test
+	@Timeout(30)
+	void startsWithWarningWhileAnotherTransactionBlocksNewRows() throws SQLException {
+		try (Connection other = this.server.jdbc().getDataSource().getConnection()) {
+			other.setAutoCommit(false);
+			other.createStatement().execute("SELECT * FROM redlock_fence FOR UPDATE");
+			assertThat(LogCapture.during(() -> FencingTable.open(this.dataSource, (embedded) -> false))).singleElement()
+				.asString()
+				.contains("not checked for triggers");
+		}
+		assertThat(store(5).token()).isEqualTo(5);
+	}
+
+	@Test
+	void leavesNoTimeoutOnCachedStatements() throws SQLException {
+		assumeTrue(this.dataSource.getUrl().matches("jdbc:mysql.*useServerPrepStmts=true"),
+				"Only Connector/J caches the timeout of a statement");
+		try (HikariDataSource pool = new HikariDataSource()) {
+			pool.setJdbcUrl(
+					this.server.url() + "&useServerPrepStmts=true&cachePrepStmts=true&prepStmtCacheSqlLimit=2048");
+			pool.setUsername(DatabaseServer.USER);
+			pool.setMaximumPoolSize(1);
+			FencingTable table = FencingTable.open(pool, (embedded) -> false);
+			TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(pool));
+			transaction.setTimeout(2);
+			transaction.execute((status) -> table.store("cached", 5, null));
+			transaction.setTimeout(TransactionDefinition.TIMEOUT_DEFAULT);
+			try (Connection former = this.server.jdbc().getDataSource().getConnection()) {
+				former.setAutoCommit(false);
+				former.createStatement().execute("SELECT * FROM redlock_fence FOR UPDATE");
+				CompletableFuture<?> stored = CompletableFuture
+					.runAsync(() -> transaction.execute((status) -> table.store("cached", 6, null)));
+				assertThat(stored).failsWithin(Duration.ofSeconds(3)).withThrowableOfType(TimeoutException.class);
+				former.rollback();
+				assertThat(stored).succeedsWithin(Duration.ofSeconds(30));
+			}
+		}
+	}
+
+	@Test
+	void avoidsTimeoutsThatLeaveClosedConnectionInPool() throws SQLException {
+		assumeTrue(this.dataSource.getUrl().matches("jdbc:mysql.*useAffectedRows=true"),
+				"One case of Connector/J suffices");
+		try (HikariDataSource pool = new HikariDataSource();
+				Connection other = this.server.jdbc().getDataSource().getConnection()) {
+			pool.setJdbcUrl(this.server.url() + "&sessionVariables=innodb_lock_wait_timeout=3");
+			pool.setUsername(DatabaseServer.USER);
+			pool.addDataSourceProperty("queryTimeoutKillsConnection", "true");
+			other.setAutoCommit(false);
+			other.createStatement().execute("SELECT * FROM redlock_fence FOR UPDATE");
+			assertThat(LogCapture
+				.during(() -> assertThat(FencingTable.open(pool, (embedded) -> false).toleratesTimeouts()).isFalse()))
+				.anyMatch((warning) -> warning.contains("queryTimeoutKillsConnection"));
+			new JdbcTemplate(pool).execute("SELECT 1");
+		}
+	}
+
+}
