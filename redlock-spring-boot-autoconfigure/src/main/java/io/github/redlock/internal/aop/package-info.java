@@ -5,7 +5,12 @@
 
 /**
  * The AOP infrastructure that implements
- * {@link io.github.redlock.annotation.DistributedLock}.
+ * {@link io.github.redlock.annotation.DistributedLock} and
+ * {@link io.github.redlock.annotation.ScheduledLock}: interception, key expressions, cron
+ * tasks and startup checks.
+ * <p>
+ * This group may use every other group, and none uses it. Start with
+ * {@link io.github.redlock.internal.aop.DistributedLockInterceptor}.
  */
 @NullMarked
 package io.github.redlock.internal.aop;

@@ -4,8 +4,11 @@
  */
 
 /**
- * The implementation of {@link io.github.redlock.Redlock}, and the code that assembles
- * it.
+ * The implementation of {@link io.github.redlock.Redlock}, the code that assembles it,
+ * and its optional parts: in-memory nodes and metrics.
+ * <p>
+ * This group may use every other group except {@code aop}. Start with
+ * {@link io.github.redlock.internal.client.DefaultRedlock}.
  */
 @NullMarked
 package io.github.redlock.internal.client;

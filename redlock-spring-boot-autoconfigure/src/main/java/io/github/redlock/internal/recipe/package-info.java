@@ -4,7 +4,11 @@
  */
 
 /**
- * {@code Lock} objects and semaphores, which acquire their locks through the public API.
+ * Synchronizers that are built on locks: {@code Lock} objects, semaphores and leader
+ * elections.
+ * <p>
+ * This group may use {@code scope} and {@code core}. Start with
+ * {@link io.github.redlock.internal.recipe.DefaultLock}.
  */
 @NullMarked
 package io.github.redlock.internal.recipe;

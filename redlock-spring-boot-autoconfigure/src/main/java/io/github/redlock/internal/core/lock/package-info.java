@@ -4,7 +4,7 @@
  */
 
 /**
- * The core: acquisition, renewal and release of locks. Start with
+ * Acquisition, renewal and release of locks. Start with
  * {@link io.github.redlock.internal.core.lock.Acquisition}.
  * <p>
  * To prevent deadlocks, a thread that needs several monitors enters them in this order:
