@@ -18,12 +18,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
+
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 
+import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -54,20 +60,23 @@ public final class DatabaseServer implements AutoCloseable {
 
 	public static DatabaseServer postgresql() {
 		String initdb = postgresProgram("initdb");
-		Path directory = directory();
-		start(directory, UNPRIVILEGED, initdb, "-D", "data", "-U", USER, "-A", "trust", "-N", "--no-locale").onExit()
-			.join();
-		return postgres(directory);
+		return launch((directory) -> {
+			start(directory, UNPRIVILEGED, initdb, "-D", "data", "-U", USER, "-A", "trust", "-N", "--no-locale")
+				.onExit()
+				.join();
+			return postgres(directory);
+		});
 	}
 
 	/** Start a streaming replica of this PostgreSQL server. */
 	public DatabaseServer standby() {
-		Path directory = directory();
-		start(directory, UNPRIVILEGED, postgresProgram("pg_basebackup"), "-h", "127.0.0.1", "-p", port(), "-U", USER,
-				"-D", "data", "-R", "-N", "-c", "fast")
-			.onExit()
-			.join();
-		return postgres(directory);
+		return launch((directory) -> {
+			start(directory, UNPRIVILEGED, postgresProgram("pg_basebackup"), "-h", "127.0.0.1", "-p", port(), "-U",
+					USER, "-D", "data", "-R", "-N", "-c", "fast")
+				.onExit()
+				.join();
+			return postgres(directory);
+		});
 	}
 
 	private static DatabaseServer postgres(Path directory) {
@@ -83,54 +92,56 @@ public final class DatabaseServer implements AutoCloseable {
 	 */
 	public DatabaseServer pgbouncer() {
 		String executable = find("pgbouncer").toString();
-		Path directory = directory();
-		int port = RedisServer.freePort();
-		write(directory, "users", "\"" + USER + "\" \"\"\n");
-		write(directory, "pgbouncer.ini", """
-				[databases]
-				postgres = host=127.0.0.1 port=%s pool_size=3
-				[pgbouncer]
-				listen_addr = 127.0.0.1
-				listen_port = %d
-				unix_socket_dir =
-				auth_type = trust
-				auth_file = users
-				pool_mode = transaction
-				server_round_robin = 1
-				ignore_startup_parameters = extra_float_digits
-				""".formatted(port(), port));
-		return ready("jdbc:postgresql://127.0.0.1:" + port + "/postgres?prepareThreshold=0",
-				start(directory, UNPRIVILEGED, executable, "pgbouncer.ini"), directory, "TERM");
+		return launch((directory) -> {
+			int port = RedisServer.freePort();
+			write(directory, "users", "\"" + USER + "\" \"\"\n");
+			write(directory, "pgbouncer.ini", """
+					[databases]
+					postgres = host=127.0.0.1 port=%s pool_size=3
+					[pgbouncer]
+					listen_addr = 127.0.0.1
+					listen_port = %d
+					unix_socket_dir =
+					auth_type = trust
+					auth_file = users
+					pool_mode = transaction
+					server_round_robin = 1
+					ignore_startup_parameters = extra_float_digits
+					""".formatted(port(), port));
+			return ready("jdbc:postgresql://127.0.0.1:" + port + "/postgres?prepareThreshold=0",
+					start(directory, UNPRIVILEGED, executable, "pgbouncer.ini"), directory, "TERM");
+		});
 	}
 
 	/** Start Pgpool-II in front of this PostgreSQL server. It reads from the standby. */
 	public DatabaseServer pgpool(DatabaseServer standby) {
 		String executable = find("pgpool").toString();
-		Path directory = directory();
-		int port = RedisServer.freePort();
-		Path settings = write(directory, "pgpool.conf", """
-				backend_clustering_mode = 'streaming_replication'
-				listen_addresses = '127.0.0.1'
-				port = %2$d
-				pcp_listen_addresses = ''
-				socket_dir = '%1$s'
-				pcp_socket_dir = '%1$s'
-				pid_file_name = '%1$s/pid'
-				logdir = '%1$s'
-				pool_passwd = ''
-				num_init_children = 8
-				sr_check_user = '%3$s'
-				backend_hostname0 = '127.0.0.1'
-				backend_port0 = %4$s
-				backend_weight0 = 0
-				backend_hostname1 = '127.0.0.1'
-				backend_port1 = %5$s
-				backend_weight1 = 1
-				""".formatted(directory, port, USER, port(), standby.port()));
-		return ready(
-				"jdbc:postgresql://127.0.0.1:" + port + "/postgres", start(directory, UNPRIVILEGED, executable, "-n",
-						"-f", settings.toString(), "-F", write(directory, "pcp.conf", "").toString()),
-				directory, "QUIT");
+		return launch((directory) -> {
+			int port = RedisServer.freePort();
+			Path settings = write(directory, "pgpool.conf", """
+					backend_clustering_mode = 'streaming_replication'
+					listen_addresses = '127.0.0.1'
+					port = %2$d
+					pcp_listen_addresses = ''
+					socket_dir = '%1$s'
+					pcp_socket_dir = '%1$s'
+					pid_file_name = '%1$s/pid'
+					logdir = '%1$s'
+					pool_passwd = ''
+					num_init_children = 8
+					sr_check_user = '%3$s'
+					backend_hostname0 = '127.0.0.1'
+					backend_port0 = %4$s
+					backend_weight0 = 0
+					backend_hostname1 = '127.0.0.1'
+					backend_port1 = %5$s
+					backend_weight1 = 1
+					""".formatted(directory, port, USER, port(), standby.port()));
+			return ready(
+					"jdbc:postgresql://127.0.0.1:" + port + "/postgres", start(directory, UNPRIVILEGED, executable,
+							"-n", "-f", settings.toString(), "-F", write(directory, "pcp.conf", "").toString()),
+					directory, "QUIT");
+		});
 	}
 
 	private String port() {
@@ -139,14 +150,16 @@ public final class DatabaseServer implements AutoCloseable {
 
 	public static DatabaseServer mariadb() {
 		Path executable = find("mariadbd");
-		Path directory = directory();
-		int port = RedisServer.freePort();
-		directory.resolve("data/test").toFile().mkdirs();
-		Process server = start(directory, List.of(), executable.toString(), "--no-defaults",
-				"--user=" + System.getProperty("user.name"), "--datadir=" + directory.resolve("data"),
-				"--socket=" + directory.resolve("socket"), "--port=" + port, "--bind-address=127.0.0.1",
-				"--skip-grant-tables", "--innodb-log-file-size=8M", "--innodb-flush-log-at-trx-commit=0");
-		return ready("jdbc:mariadb://127.0.0.1:" + port + "/test", server, directory, "KILL");
+		return launch((directory) -> {
+			int port = RedisServer.freePort();
+			directory.resolve("data/test").toFile().mkdirs();
+			Process server = start(directory, List.of(), executable.toString(), "--no-defaults",
+					"--user=" + System.getProperty("user.name"), "--datadir=" + directory.resolve("data"),
+					"--tmpdir=" + directory, "--socket=" + directory.resolve("socket"), "--port=" + port,
+					"--bind-address=127.0.0.1", "--skip-grant-tables", "--innodb-log-file-size=8M",
+					"--innodb-flush-log-at-trx-commit=0");
+			return ready("jdbc:mariadb://127.0.0.1:" + port + "/test", server, directory, "KILL");
+		});
 	}
 
 	/** Start the server that {@code scripts/servers.sh} has downloaded. */
@@ -155,17 +168,18 @@ public final class DatabaseServer implements AutoCloseable {
 				Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
 					.map((parent) -> parent.resolve("target/servers/mysql/bin/mysqld")))
 			.toString();
-		Path directory = directory();
-		int port = RedisServer.freePort();
-		List<String> server = List.of(executable, "--no-defaults", "--user=" + System.getProperty("user.name"),
-				"--datadir=" + directory.resolve("data"), "--innodb-redo-log-capacity=8M",
-				"--innodb-flush-log-at-trx-commit=0", "--innodb-flush-method=nosync", "--skip-log-bin",
-				"--innodb-log-writer-threads=off", "--performance-schema=off");
-		start(directory, server, "--initialize-insecure").onExit().join();
-		return ready("jdbc:mysql://127.0.0.1:" + port + "/test?createDatabaseIfNotExist=true",
-				start(directory, server, "--socket=" + directory.resolve("socket"), "--port=" + port,
-						"--bind-address=127.0.0.1", "--mysqlx=off", "--init-file=" + createUser(directory)),
-				directory, "KILL");
+		return launch((directory) -> {
+			List<String> server = List.of(executable, "--no-defaults", "--user=" + System.getProperty("user.name"),
+					"--datadir=" + directory.resolve("data"), "--tmpdir=" + directory, "--innodb-redo-log-capacity=8M",
+					"--innodb-flush-log-at-trx-commit=0", "--innodb-flush-method=nosync", "--skip-log-bin",
+					"--innodb-log-writer-threads=off", "--performance-schema=off");
+			start(directory, server, "--initialize-insecure").onExit().join();
+			int port = RedisServer.freePort();
+			return ready("jdbc:mysql://127.0.0.1:" + port + "/test?createDatabaseIfNotExist=true",
+					start(directory, server, "--socket=" + directory.resolve("socket"), "--port=" + port,
+							"--bind-address=127.0.0.1", "--mysqlx=off", "--init-file=" + createUser(directory)),
+					directory, "KILL");
+		});
 	}
 
 	private static Path createUser(Path directory) {
@@ -206,6 +220,21 @@ public final class DatabaseServer implements AutoCloseable {
 		return found.orElseThrow();
 	}
 
+	/**
+	 * Start a server in a new directory. If it does not answer, print its log and try
+	 * once more, because another process can take a free port before the server has bound
+	 * it.
+	 */
+	private static DatabaseServer launch(Function<Path, DatabaseServer> server) {
+		try {
+			return server.apply(directory());
+		}
+		catch (StartupException ex) {
+			System.err.println("Starting another server. " + ex.getMessage());
+			return server.apply(directory());
+		}
+	}
+
 	private static Path directory() {
 		try {
 			return Files.setPosixFilePermissions(Files.createTempDirectory("database"),
@@ -238,9 +267,17 @@ public final class DatabaseServer implements AutoCloseable {
 			}
 		};
 		Runtime.getRuntime().addShutdownHook(new Thread(kill));
-		await("startup of the database in " + directory).atMost(Duration.ofMinutes(1))
-			.ignoreExceptions()
-			.untilAsserted(() -> jdbc(url).execute("SELECT 1"));
+		try {
+			await().atMost(Duration.ofMinutes(1))
+				.failFast("The server has exited", () -> !server.isAlive())
+				.ignoreExceptions()
+				.untilAsserted(() -> jdbc(url).execute("SELECT 1"));
+		}
+		catch (ConditionTimeoutException | TerminalFailureException ex) {
+			server.descendants().forEach(ProcessHandle::destroyForcibly);
+			server.destroyForcibly();
+			throw new StartupException(url, directory, ex);
+		}
 		return new DatabaseServer(url, () -> {
 			kill.run();
 			FileSystemUtils.deleteRecursively(directory.toFile());
@@ -268,6 +305,19 @@ public final class DatabaseServer implements AutoCloseable {
 	@Override
 	public void close() {
 		this.stop.run();
+	}
+
+	/** Includes the server's log, which a build on another machine does not keep. */
+	private static final class StartupException extends RuntimeException {
+
+		private static final long serialVersionUID = 1L;
+
+		StartupException(String url, Path directory, Throwable cause) {
+			super("The database at %s did not start (%s). Its log:%n%s".formatted(url,
+					NestedExceptionUtils.getMostSpecificCause(cause), contentOf(directory.resolve("log").toFile())),
+					cause);
+		}
+
 	}
 
 }
