@@ -18,8 +18,8 @@ jobs:
   build:
     name: Java ${{ matrix.java }}
     runs-on: ubuntu-24.04
-    # All checks take about 80 minutes on two fast cores. Allow for a runner that is half as fast.
-    timeout-minutes: 180
+    # All checks take about 110 minutes on two cores. Allow for a runner that is half as fast.
+    timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
