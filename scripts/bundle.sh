@@ -20,6 +20,6 @@ version=$(./mvnw -q help:evaluate -Dexpression=project.version -DforceStdout)
 grep -qF "## $version (" CHANGELOG.md || fail "CHANGELOG.md has no section for $version. Add '## $version (<date>)'."
 
 rm -rf target/staging
-./mvnw -ntp deploy -Prelease,sign -Dmaven.test.skip -pl redlock-spring-boot-starter -am
+./mvnw -ntp deploy -Prelease,sign,style-checks -Dmaven.test.skip -pl redlock-spring-boot-starter -am
 find target/staging -name 'maven-metadata.xml*' -delete
 jar --create --no-manifest --file target/redlock-bundle.zip -C target/staging .

@@ -21,4 +21,4 @@ export REQUIRE_TEST_PROGRAMS=true
 echo 'Building the tests and starting the servers...' >&2
 exec ./mvnw --quiet test -pl verification/database-tests -am -Dtest=ExplorerCommand \
 	-Dsurefire.failIfNoSpecifiedTests=false -Dmaven.test.redirectTestOutputToFile=false \
-	-Dspring-javaformat.validate.skip "-Dexplorer.setup=$1" "${request[@]}"
+	"-Dexplorer.setup=$1" "${request[@]}"

@@ -44,4 +44,4 @@ jobs:
       - if: env.ALL_CHECKS == 'true'
         run: bash .ci/run --all
       - if: env.ALL_CHECKS != 'true'
-        run: ./mvnw -ntp verify
+        run: ./mvnw -ntp verify -Pstyle-checks

@@ -13,7 +13,7 @@ cd "$(dirname "$0")/../.."
 root=$PWD
 
 rm -rf target/staging
-./mvnw -ntp -q deploy -Prelease -Dmaven.test.skip -Dmaven.install.skip -pl redlock-spring-boot-starter -am "$@"
+./mvnw -ntp -q deploy -Prelease,style-checks -Dmaven.test.skip -Dmaven.install.skip -pl redlock-spring-boot-starter -am "$@"
 version=$(basename "$(find target/staging -type d -path '*/redlock-spring-boot-starter/*')")
 
 cd verification/release
