@@ -22,7 +22,7 @@ build() {
 	shift
 	git clone -q --no-checkout . "$copy"
 	git -C "$copy" checkout -q --detach "$commit"
-	(cd "$copy" && ./mvnw -q -Prelease package -DskipTests "$@")
+	(cd "$copy" && ./mvnw -q -Prelease package -DskipTests -pl redlock-sample-app -am "$@")
 	(cd "$copy" && find . -path '*/target/*' \( -name '*.jar' -o -name '.flattened-pom.xml' -o -name '*-cyclonedx.*' \) \
 		-type f -not -path '*/classes/*' -print0 | LC_ALL=C sort -z | xargs -0 sha256sum) > "$copy.sha256"
 }

@@ -15,6 +15,13 @@
 	<dependencies>
 		<dependency>
 			<groupId>io.github.redlock</groupId>
+			<artifactId>redlock-spring-boot-autoconfigure</artifactId>
+			<version>${project.version}</version>
+			<type>test-jar</type>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.github.redlock</groupId>
 			<artifactId>redlock-spring-boot-starter</artifactId>
 			<scope>test</scope>
 		</dependency>
@@ -54,39 +61,6 @@
 
 	<build>
 		<plugins>
-			<plugin>
-				<groupId>org.codehaus.mojo</groupId>
-				<artifactId>build-helper-maven-plugin</artifactId>
-				<executions>
-					<execution>
-						<id>servers</id>
-						<phase>generate-test-sources</phase>
-						<goals>
-							<goal>add-test-source</goal>
-						</goals>
-						<configuration>
-							<sources>
-								<source>../../redlock-spring-boot-autoconfigure/src/test/java</source>
-							</sources>
-						</configuration>
-					</execution>
-				</executions>
-			</plugin>
-			<plugin>
-				<groupId>org.apache.maven.plugins</groupId>
-				<artifactId>maven-compiler-plugin</artifactId>
-				<configuration>
-					<testIncludes>
-						<testInclude>io/github/redlock/chaos/**</testInclude>
-						<testInclude>io/github/redlock/support/RedisServer*.java</testInclude>
-						<testInclude>io/github/redlock/support/TlsServers.java</testInclude>
-						<testInclude>io/github/redlock/support/DatabaseServer.java</testInclude>
-						<testInclude>io/github/redlock/support/Jvm.java</testInclude>
-						<testInclude>io/github/redlock/support/Permits.java</testInclude>
-						<testInclude>io/github/redlock/support/TcpProxy.java</testInclude>
-					</testIncludes>
-				</configuration>
-			</plugin>
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-failsafe-plugin</artifactId>

@@ -36,6 +36,20 @@
 			<version>${redlock.version}</version>
 		</dependency>
 		<dependency>
+			<groupId>io.github.redlock</groupId>
+			<artifactId>redlock-spring-boot-autoconfigure</artifactId>
+			<version>${redlock.version}</version>
+			<type>test-jar</type>
+			<scope>test</scope>
+			<!-- Only the starter may decide which libraries the application gets. -->
+			<exclusions>
+				<exclusion>
+					<groupId>*</groupId>
+					<artifactId>*</artifactId>
+				</exclusion>
+			</exclusions>
+		</dependency>
+		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-test</artifactId>
 			<scope>test</scope>
@@ -69,11 +83,6 @@
 				<version>3.15.0</version>
 				<configuration>
 					<parameters>true</parameters>
-					<testIncludes>
-						<testInclude>com/example/shop/**</testInclude>
-						<testInclude>io/github/redlock/support/RedisServer*.java</testInclude>
-						<testInclude>io/github/redlock/support/TlsServers.java</testInclude>
-					</testIncludes>
 				</configuration>
 			</plugin>
 			<plugin>
@@ -88,20 +97,6 @@
 				<groupId>org.codehaus.mojo</groupId>
 				<artifactId>build-helper-maven-plugin</artifactId>
 				<version>3.6.1</version>
-				<executions>
-					<execution>
-						<id>servers</id>
-						<phase>generate-test-sources</phase>
-						<goals>
-							<goal>add-test-source</goal>
-						</goals>
-						<configuration>
-							<sources>
-								<source>${redlock.tests}/src/test/java</source>
-							</sources>
-						</configuration>
-					</execution>
-				</executions>
 			</plugin>
 		</plugins>
 	</build>

@@ -14,6 +14,10 @@ root=$PWD
 
 rm -rf target/staging
 ./mvnw -ntp -q deploy -Prelease,style-checks -Dmaven.test.skip -Dmaven.install.skip -pl redlock-spring-boot-starter -am "$@"
+if find target/staging -name '*-tests.jar' | grep .; then
+	echo "The test fixtures must not be published. Set test-jar.skip in the release profile." >&2
+	exit 1
+fi
 version=$(basename "$(find target/staging -type d -path '*/redlock-spring-boot-starter/*')")
 
 cd verification/release
