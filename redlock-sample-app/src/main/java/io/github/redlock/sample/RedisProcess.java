@@ -192,7 +192,8 @@ public final class RedisProcess {
 			return;
 		}
 		try {
-			int code = new ProcessBuilder("kill", "-" + signal, String.valueOf(target.pid())).start().waitFor();
+			// Minimal systems have kill only as a command of the shell
+			int code = new ProcessBuilder("sh", "-c", "kill -" + signal + " " + target.pid()).start().waitFor();
 			if (code != 0) {
 				throw new IllegalStateException(
 						"kill -" + signal + " " + target.pid() + " failed with exit code " + code);

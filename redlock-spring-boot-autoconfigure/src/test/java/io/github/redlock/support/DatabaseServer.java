@@ -262,7 +262,7 @@ public final class DatabaseServer implements AutoCloseable {
 	private static DatabaseServer ready(String url, Process server, Path directory, String signal) {
 		Runnable kill = () -> {
 			if (server.isAlive()) {
-				start(directory, List.of(), "kill", "-" + signal, String.valueOf(server.pid()));
+				Signals.send(signal, server);
 				server.onExit().join();
 			}
 		};

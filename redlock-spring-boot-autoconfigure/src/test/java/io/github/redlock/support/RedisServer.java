@@ -32,9 +32,8 @@ import redis.clients.jedis.JedisClientConfig;
  * A real Redis process on a dedicated port, without persistence by default. The server
  * can be killed, paused and restarted on the same port.
  * <p>
- * The executable is resolved in this order: the {@code redis.server} system property, the
- * binary in the {@code embedded-redis} test dependency (a static build for Linux and
- * macOS), and {@code redis-server} on the {@code PATH}.
+ * The executable is the {@code redis.server} system property, or else the binary in the
+ * {@code embedded-redis} test dependency (a static build for Linux and macOS).
  * <p>
  * The default Redis user has only the ACL permissions that the reference documentation
  * lists. {@link #close()} fails if a client needed additional permissions.
@@ -52,6 +51,8 @@ public final class RedisServer implements AutoCloseable {
 	private static final int BUS_OFFSET = 10_000;
 
 	private static final Path EXECUTABLE = findExecutable();
+
+	private static final Path DIRECTORY = Path.of(System.getProperty("java.io.tmpdir"));
 
 	static final String ADMINISTRATOR = "administrator";
 
@@ -110,7 +111,7 @@ public final class RedisServer implements AutoCloseable {
 	/** Start or restart the server and wait until it accepts connections. */
 	public RedisServer start() {
 		List<String> command = new ArrayList<>(List.of(EXECUTABLE.toString(), "--port", String.valueOf(this.port),
-				"--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", EXECUTABLE.getParent().toString()));
+				"--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", DIRECTORY.toString()));
 		// A replica stores the snapshot of its master, which no other server may load.
 		command.addAll(List.of("--dbfilename", this.snapshot));
 		command.addAll(this.arguments);
@@ -147,32 +148,18 @@ public final class RedisServer implements AutoCloseable {
 
 	/** Kill the process without a graceful shutdown. */
 	public void kill() {
-		signal("CONT");
 		this.process.destroyForcibly();
 		awaitExit();
 	}
 
 	/** Pause the server process without closing its connections. */
 	public void freeze() {
-		signal("STOP");
+		Signals.send("STOP", this.process);
 	}
 
 	/** Resume a paused process. */
 	public void thaw() {
-		signal("CONT");
-	}
-
-	private void signal(String signal) {
-		try {
-			new ProcessBuilder("kill", "-" + signal, String.valueOf(this.process.pid())).start().waitFor();
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			throw new IllegalStateException(ex);
-		}
+		Signals.send("CONT", this.process);
 	}
 
 	private void awaitExit() {
@@ -225,7 +212,7 @@ public final class RedisServer implements AutoCloseable {
 			}
 			finally {
 				kill();
-				EXECUTABLE.resolveSibling(this.snapshot).toFile().delete();
+				DIRECTORY.resolve(this.snapshot).toFile().delete();
 			}
 		}
 	}
@@ -303,12 +290,6 @@ public final class RedisServer implements AutoCloseable {
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
-		}
-		for (String directory : System.getenv("PATH").split(java.io.File.pathSeparator)) {
-			Path candidate = Path.of(directory, "redis-server");
-			if (Files.isExecutable(candidate)) {
-				return candidate.toAbsolutePath();
-			}
 		}
 		throw new IllegalStateException(
 				"No Redis server found. Specify the executable with -Dredis.server=/path/to/redis-server");

@@ -285,7 +285,9 @@ final class Nodes implements AutoCloseable {
 
 	private void signal(int index, String signal) {
 		try {
-			new ProcessBuilder("kill", "-" + signal, String.valueOf(this.pids.get(index))).start().waitFor();
+			String command = "kill -" + signal + " " + this.pids.get(index);
+			int code = new ProcessBuilder("sh", "-c", command).start().waitFor();
+			Assert.state(code == 0, () -> "'" + command + "' failed with exit code " + code);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
@@ -300,7 +302,8 @@ final class Nodes implements AutoCloseable {
 	public void close() {
 		this.sentinels.forEach((sentinel) -> sentinel.destroyForcibly().onExit().join());
 		for (int i = 0; i < this.servers.size(); i++) {
-			signal(i, "CONT");
+			// A frozen server would not respond to a request to stop.
+			ProcessHandle.of(this.pids.get(i)).ifPresent(ProcessHandle::destroyForcibly);
 			this.servers.get(i).stop();
 		}
 		this.proxies.forEach(DelayProxy::close);

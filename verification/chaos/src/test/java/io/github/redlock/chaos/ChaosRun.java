@@ -26,6 +26,7 @@ import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.Jvm;
 import io.github.redlock.support.RedisReplica;
 import io.github.redlock.support.RedisServer;
+import io.github.redlock.support.Signals;
 import io.github.redlock.support.TcpProxy;
 import org.awaitility.core.ConditionTimeoutException;
 import redis.clients.jedis.Jedis;
@@ -277,9 +278,9 @@ final class ChaosRun implements AutoCloseable {
 
 	private void pause(Application application, Duration duration) throws Exception {
 		long start = System.nanoTime();
-		application.signal("STOP");
+		Signals.send("STOP", application.process);
 		sleep(duration);
-		application.signal("CONT");
+		Signals.send("CONT", application.process);
 		record(start, Type.PAUSED, application.name, "");
 	}
 
@@ -382,9 +383,6 @@ final class ChaosRun implements AutoCloseable {
 	}
 
 	private record Application(String name, Process process) {
-		void signal(String signal) throws Exception {
-			new ProcessBuilder("kill", "-" + signal, Long.toString(this.process.pid())).start().waitFor();
-		}
 	}
 
 }
