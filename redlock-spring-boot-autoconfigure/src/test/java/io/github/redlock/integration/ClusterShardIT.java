@@ -306,7 +306,7 @@ class ClusterShardIT {
 			redlock.acquire(resource, RENEWED).release();
 			this.cluster.server(0).kill();
 			assertThatExceptionOfType(NoQuorumException.class).isThrownBy(() -> redlock.tryAcquire(resource))
-				.withMessageContaining(this.cluster.server(0).port() + ": connection refused");
+				.withMessageContaining(this.cluster.server(0).port() + ": cannot connect");
 		});
 	}
 

@@ -82,10 +82,10 @@ class RuntimeMessagesIT {
 			LockHandle lock = redlock.acquire("held", Duration.ofHours(1));
 			List<String> log = LogCapture.during(() -> {
 				this.server.close();
-				assertMessage(NoQuorumException.class, () -> redlock.acquire("a"),
-						"(first: connection refused). Check the Redis servers");
-				assertMessage(RedlockException.class, () -> redlock.inspect("a"), "first: connection refused");
-				assertMessage(LockReleaseException.class, lock::release, "first: connection refused",
+				assertMessage(NoQuorumException.class, () -> redlock.acquire("a"), "(first: cannot connect: ",
+						"). Check the Redis servers");
+				assertMessage(RedlockException.class, () -> redlock.inspect("a"), "first: cannot connect");
+				assertMessage(LockReleaseException.class, lock::release, "first: cannot connect",
 						"No action is needed");
 			});
 			assertThat(log).hasSizeLessThan(5).noneMatch((line) -> line.contains("Exception"));
@@ -118,7 +118,7 @@ class RuntimeMessagesIT {
 		run("lettuce", url(), (redlock) -> {
 			redlock.acquire("a").release();
 			this.server.close();
-			assertMessage(NoQuorumException.class, () -> redlock.acquire("a", ONCE), "connection refused");
+			assertMessage(NoQuorumException.class, () -> redlock.acquire("a", ONCE), "cannot connect");
 			await().during(Duration.ofSeconds(2)).until(() -> !output.toString().contains("RejectedExecution"));
 		});
 	}

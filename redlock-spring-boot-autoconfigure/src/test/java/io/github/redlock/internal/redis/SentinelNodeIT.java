@@ -89,7 +89,7 @@ class SentinelNodeIT {
 			await("a poll of all Sentinels").until(() -> third.clientList().contains("name=redlock"));
 			runner("jedis", ports(sentinels)).run((starting) -> assertThatExceptionOfType(NoQuorumException.class)
 				.isThrownBy(() -> starting.getBean(Redlock.class).tryAcquire("a"))
-				.withMessageContainingAll(sentinels.get(0).port() + ": connection refused",
+				.withMessageContainingAll(sentinels.get(0).port() + ": cannot connect",
 						sentinels.get(1).port() + " names 127.0.0.1:1",
 						sentinels.get(2).port() + " names 127.0.0.1:" + master.port()));
 			assertThat(redlock.tryAcquire("a").orElseThrow().release()).isTrue();
@@ -112,7 +112,7 @@ class SentinelNodeIT {
 		SentinelProcess sentinel = this.opened.add(new SentinelProcess(1));
 		runner(driver, List.of(sentinel.port())).run((context) -> assertThatExceptionOfType(NoQuorumException.class)
 			.isThrownBy(() -> context.getBean(Redlock.class).tryAcquire("a"))
-			.withMessageContaining("server 127.0.0.1:1: connection refused"));
+			.withMessageContaining("server 127.0.0.1:1: cannot connect"));
 	}
 
 	private List<SentinelProcess> sentinels(RedisServer... named) {

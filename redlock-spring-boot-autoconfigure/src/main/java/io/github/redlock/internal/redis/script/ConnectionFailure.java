@@ -72,6 +72,7 @@ public final class ConnectionFailure extends RedisConnectionFailureException {
 		Throwable root = rootCause(error);
 		String message = String.valueOf(root.getMessage());
 		// The JDK reports timeouts of connecting and of reading with the same type.
+		// Their texts come from the JDK itself, and are never translated.
 		boolean notConnected = isUnknownHost(error) || root instanceof ConnectException
 				|| root instanceof NoRouteToHostException
 				|| (root instanceof SocketTimeoutException && message.equalsIgnoreCase("connect timed out"));
@@ -90,10 +91,14 @@ public final class ConnectionFailure extends RedisConnectionFailureException {
 		if (isUnknownHost(error)) {
 			return "unknown host";
 		}
+		String text = StringUtils
+			.uncapitalizeAsProperty(StringUtils.trimTrailingCharacter(Vote.Failed.describe(root), '.'));
 		if (root instanceof ConnectException) {
-			return String.valueOf(root.getMessage()).contains("refused") ? "connection refused" : "connect timed out";
+			// Netty's timeout has its own type. The errors of the operating system, such
+			// as a refusal, differ only in a text that the system translates.
+			return isTimeout(root) ? "connect timed out" : "cannot connect: " + text;
 		}
-		return StringUtils.uncapitalizeAsProperty(StringUtils.trimTrailingCharacter(Vote.Failed.describe(root), '.'));
+		return text;
 	}
 
 	private static boolean isUnknownHost(Throwable error) {

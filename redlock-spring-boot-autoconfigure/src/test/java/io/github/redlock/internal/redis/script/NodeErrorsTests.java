@@ -5,8 +5,12 @@
 
 package io.github.redlock.internal.redis.script;
 
+import java.net.ConnectException;
+
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.core.node.Vote;
+import io.netty.channel.ConnectTimeoutException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -51,6 +55,22 @@ class NodeErrorsTests {
 		assertThatIllegalStateException().isThrownBy(factory::getConnection)
 			.satisfies((ex) -> assertThat(ConnectionFailure.onOpening(ex, tls)).hasMessageContaining("STOPPED")
 				.hasMessageNotContaining("TLS"));
+	}
+
+	/** These are the texts of a refusal and of a timeout in English and German. */
+	@ParameterizedTest
+	@ValueSource(strings = { "Connection refused", "Verbindungsaufbau abgelehnt", "Connection timed out",
+			"Die Wartezeit für die Verbindung ist abgelaufen" })
+	void errorOfOperatingSystemIsQuotedInAnyLanguage(String text) {
+		assertThat(NodeErrors.describe(new RedisSystemException("driver", new ConnectException(text))))
+			.isEqualToIgnoringCase("cannot connect: " + text);
+	}
+
+	@Test
+	void connectTimeoutOfNettyIsRecognizedByType() {
+		assertThat(ConnectionFailure
+			.onOpening(new RedisSystemException("driver", new ConnectTimeoutException("any text")), false))
+			.hasMessage("connect timed out");
 	}
 
 }
