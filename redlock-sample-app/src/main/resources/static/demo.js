@@ -31,6 +31,7 @@ function renderHeader() {
 		item.classList.toggle("current", each.id === state.id);
 		item.querySelector(".leader").hidden = !each.leader;
 	});
+	byId("in-memory").hidden = !local.inMemory;
 	renderNotice(state.databaseAvailable ? "" : "The database is unavailable. Sales, events, and other instances are not being updated.");
 	return local;
 }
@@ -62,9 +63,18 @@ function renderNodes(local) {
 	renderList(byId("nodes"), local.nodes, (node) => node.name, createNode, (item, node) => {
 		updateNode(item, node, owner);
 	});
-	setText(byId("nodes-hint"), local.servers && Object.keys(local.servers).length > 0
-		? "A lock is acquired when a majority of these independent servers grant it. Use the buttons to simulate failures."
-		: "Node status as seen by this instance. To simulate failures, open the instance that started the servers.");
+	setText(byId("nodes-hint"), describeNodes(local, owner));
+}
+
+function describeNodes(local, owner) {
+	if (local.inMemory) {
+		return "The nodes are simulated in memory, so there are no servers to pause or kill.";
+	}
+	if (owner === local) {
+		return "A lock is acquired when a majority of these independent servers grant it. Use the buttons to simulate failures.";
+	}
+	return "Node status as seen by this instance."
+		+ (owner ? " To simulate failures, open the instance that started the servers." : "");
 }
 
 function createNode(node) {

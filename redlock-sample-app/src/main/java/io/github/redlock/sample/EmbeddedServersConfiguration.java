@@ -14,6 +14,7 @@ import org.h2.tools.Server;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
 /**
@@ -58,11 +59,13 @@ class EmbeddedServersConfiguration {
 	}
 
 	@Bean(destroyMethod = "stop")
+	@Conditional(OnEmbeddedRedisCondition.class)
 	RedisServers redisServers(EmbeddedProperties properties) {
 		return new RedisServers(properties.redisPorts());
 	}
 
 	@Bean
+	@Conditional(OnEmbeddedRedisCondition.class)
 	RedlockConnectionDetails redlockConnectionDetails(RedisServers redisServers) {
 		List<RedlockConnectionDetails.Node> nodes = redisServers.all()
 			.stream()

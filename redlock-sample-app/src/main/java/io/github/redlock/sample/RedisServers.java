@@ -14,6 +14,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import redis.embedded.RedisExecProvider;
+import redis.embedded.exceptions.OsDetectionException;
+import redis.embedded.util.OS;
+import redis.embedded.util.OSDetector;
 
 /**
  * The embedded Redis servers. The first instance of the shop starts these servers, and
@@ -34,6 +37,23 @@ public final class RedisServers {
 		catch (RuntimeException ex) {
 			stop();
 			throw ex;
+		}
+	}
+
+	/**
+	 * Return whether the sample includes a Redis executable for this operating system and
+	 * processor. This method does not check that the executable can be started.
+	 */
+	static boolean isSupported() {
+		try {
+			return OSDetector.getOS() != OS.WINDOWS && OSDetector.getArchitecture() != null;
+		}
+		catch (OsDetectionException ex) {
+			if (ex.getCause() instanceof IOException) {
+				// The detection itself has failed, so the system may well be supported
+				throw ex;
+			}
+			return false;
 		}
 	}
 

@@ -135,8 +135,8 @@ class DemoStatePublisher {
 	private InstanceView view() {
 		RedlockStatus status = this.redlock.status();
 		return new InstanceView(this.instance.id(), this.instance.name(), this.instance.port(),
-				status.elections().stream().anyMatch(ElectionStatus::leader), status.quorum(), this.nodes.nodes(status),
-				serverStates(), this.fencing.progress());
+				status.elections().stream().anyMatch(ElectionStatus::leader), this.instance.hasInMemoryLocks(),
+				status.quorum(), this.nodes.nodes(status), serverStates(), this.fencing.progress());
 	}
 
 	private Map<String, String> serverStates() {

@@ -17,14 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param name the display name
  * @param port the HTTP port
  * @param leader whether this instance is the leader
+ * @param inMemory whether this instance keeps its locks in memory instead of in Redis
  * @param quorum the number of nodes required to acquire a lock
  * @param nodes the node status as seen by this instance
  * @param servers the process state of each embedded server started by this instance,
  * keyed by node name
  * @param fencing the progress of the last fencing scenario run on this instance
  */
-record InstanceView(String id, String name, int port, boolean leader, int quorum, List<NodeView> nodes,
-		Map<String, String> servers, ScenarioProgress fencing) {
+record InstanceView(String id, String name, int port, boolean leader, boolean inMemory, int quorum,
+		List<NodeView> nodes, Map<String, String> servers, ScenarioProgress fencing) {
 
 	/**
 	 * The status of a Redis node as seen by one instance.

@@ -5,6 +5,7 @@
 
 package io.github.redlock.sample.demo;
 
+import io.github.redlock.autoconfigure.RedlockProperties;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +24,13 @@ class LocalInstance {
 
 	private static final Logger logger = LoggerFactory.getLogger(LocalInstance.class);
 
+	private final boolean inMemoryLocks;
+
 	private volatile int port;
+
+	LocalInstance(RedlockProperties properties) {
+		this.inMemoryLocks = properties.mode() == RedlockProperties.Mode.IN_MEMORY;
+	}
 
 	@EventListener
 	void on(WebServerInitializedEvent event) {
@@ -35,6 +42,10 @@ class LocalInstance {
 	@EventListener(ApplicationReadyEvent.class)
 	void logDemoUrl() {
 		logger.info("Demo page available at http://localhost:{}", this.port);
+	}
+
+	boolean hasInMemoryLocks() {
+		return this.inMemoryLocks;
 	}
 
 	int port() {

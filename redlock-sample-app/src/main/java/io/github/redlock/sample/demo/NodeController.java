@@ -8,11 +8,12 @@ package io.github.redlock.sample.demo;
 import java.util.Map;
 import java.util.function.Consumer;
 
+import io.github.redlock.sample.OnEmbeddedRedisCondition;
 import io.github.redlock.sample.RedisProcess;
 import io.github.redlock.sample.RedisServers;
 import io.github.redlock.sample.demo.EventLog.Level;
 
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -24,7 +25,7 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @RestController
 @ConditionalOnDemo
-@ConditionalOnBooleanProperty(name = "sample.embedded.enabled", matchIfMissing = true)
+@Conditional(OnEmbeddedRedisCondition.class)
 class NodeController {
 
 	private static final Map<String, Consumer<RedisProcess>> ACTIONS = Map.of("pause", RedisProcess::pause, "resume",

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import redis.clients.jedis.Jedis;
 import tools.jackson.databind.JsonNode;
 
+import org.springframework.context.ConfigurableApplicationContext;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -138,6 +140,18 @@ class DemoPageIT {
 
 	private String statistic(String name, int column) {
 		return this.page.text("#statistics tr[data-key='" + name + "'] td:nth-of-type(" + column + ")");
+	}
+
+	@Test
+	void explainsInMemoryLocksOnlyIfInstanceUsesThem() {
+		assertThat(this.page.isTrue("document.querySelector('#in-memory').hidden")).isTrue();
+		try (ConfigurableApplicationContext instance = shops.startInstance("join", "redlock.mode=in-memory")) {
+			Browser.Page other = open(ShopInstances.address(instance));
+			waitFor(other, "!document.querySelector('#in-memory').hidden");
+			waitFor(other, containsText("#nodes-hint", "simulated in memory"));
+			this.pages.remove(other);
+			other.close();
+		}
 	}
 
 	@Test

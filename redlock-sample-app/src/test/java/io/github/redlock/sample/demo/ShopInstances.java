@@ -60,8 +60,8 @@ final class ShopInstances implements AutoCloseable {
 	/**
 	 * Start an additional instance that uses the embedded servers of the first instance.
 	 */
-	ConfigurableApplicationContext startInstance(String profile) {
-		return new SpringApplicationBuilder(TicketShopApplication.class)
+	ConfigurableApplicationContext startInstance(String profile, String... properties) {
+		return new SpringApplicationBuilder(TicketShopApplication.class).properties(properties)
 			.run(this.ports.additionalInstanceArguments("--server.port=" + (SCREENSHOTS ? 8081 : 0), COMMAND_TIMEOUT,
 					HOST_NAME, "--spring.application.name=" + SECOND_NAME, "--spring.profiles.active=" + profile));
 	}
