@@ -19,6 +19,8 @@ import io.github.redlock.support.FakeContainer;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.testcontainers.containers.GenericContainer;
 import org.yaml.snakeyaml.Yaml;
 
@@ -72,6 +74,7 @@ class ServiceConnectionTests {
 	}
 
 	@Test
+	@DisabledOnOs(value = OS.WINDOWS, disabledReason = "The containers start Redis servers")
 	void usesContainerBeansAsNodes() {
 		this.runner.withUserConfiguration(Containers.class)
 			.withPropertyValues("redlock.nodes=elsewhere:1")

@@ -74,7 +74,7 @@ final class Mutant {
 	/** Return the path of a production file, relative to its source or resource root. */
 	static String pathOf(String file) {
 		Path path = find(file);
-		return path.subpath(3, path.getNameCount()).toString();
+		return path.subpath(3, path.getNameCount()).toString().replace('\\', '/');
 	}
 
 	private static Path find(String file) {
