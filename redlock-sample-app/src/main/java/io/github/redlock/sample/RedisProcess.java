@@ -11,6 +11,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
@@ -37,6 +39,14 @@ public final class RedisProcess {
 	private static final int FLUSH_TIMEOUT_MILLIS = 2000;
 
 	private static final String HOST = "127.0.0.1";
+
+	private static final Path SETSID = Path.of("/usr/bin/setsid");
+
+	/**
+	 * A script that runs its arguments, and kills its process group when its input is
+	 * closed. No server is therefore left behind if the application is killed.
+	 */
+	private static final String RUN_UNTIL_INPUT_CLOSES = "exec 3<&0; (read line <&3; kill -KILL 0) & exec \"$0\" \"$@\"";
 
 	private final File executable;
 
@@ -91,9 +101,7 @@ public final class RedisProcess {
 		}
 		Path log = this.directory.resolve("redis.log");
 		try {
-			Process started = new ProcessBuilder(this.executable.getAbsolutePath(), "--bind", HOST, "--port",
-					String.valueOf(this.port), "--dir", this.directory.toString(), "--save", "", "--appendonly", "yes")
-				.redirectErrorStream(true)
+			Process started = new ProcessBuilder(command()).redirectErrorStream(true)
 				.redirectOutput(log.toFile())
 				.start();
 			this.process = started;
@@ -107,6 +115,21 @@ public final class RedisProcess {
 			Thread.currentThread().interrupt();
 			throw new IllegalStateException("Interrupted while starting Redis server " + name(), ex);
 		}
+	}
+
+	/**
+	 * Return the command that starts the server. Ctrl-C signals the terminal's whole
+	 * process group, which would stop the servers before the application has released its
+	 * locks. If the system has {@code setsid}, the server therefore gets its own group.
+	 */
+	private List<String> command() {
+		List<String> command = new ArrayList<>();
+		if (Files.isExecutable(SETSID)) {
+			command.addAll(List.of(SETSID.toString(), "sh", "-c", RUN_UNTIL_INPUT_CLOSES));
+		}
+		command.addAll(List.of(this.executable.getAbsolutePath(), "--bind", HOST, "--port", String.valueOf(this.port),
+				"--dir", this.directory.toString(), "--save", "", "--appendonly", "yes"));
+		return command;
 	}
 
 	private void awaitReady(Process started, Path log) throws IOException, InterruptedException {
