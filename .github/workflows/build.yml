@@ -13,17 +13,21 @@ concurrency:
   group: build-${{ github.ref }}
   cancel-in-progress: true
 
-# The image is pinned, because later ones do not provide $CONDA.
+# The Linux image is pinned, because later ones do not provide $CONDA.
 jobs:
   build:
-    name: Java ${{ matrix.java }}
-    runs-on: ubuntu-24.04
+    name: Java ${{ matrix.java }} on ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
     # All checks take about 110 minutes on two cores. Allow for a runner that is half as fast.
     timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
+        os: [ubuntu-24.04]
         java: [17, 21, 25]
+        include:
+          - { os: macos-15, java: 25 }
+          - { os: windows-2025, java: 25 }
     env:
       ALL_CHECKS: ${{ matrix.java == 17 && github.event_name != 'pull_request' }}
     steps:
@@ -43,5 +47,7 @@ jobs:
           sudo ln -s "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin/micromamba
       - if: env.ALL_CHECKS == 'true'
         run: bash .ci/run --all
-      - if: env.ALL_CHECKS != 'true'
-        run: ./mvnw -ntp verify -Pstyle-checks
+      - if: env.ALL_CHECKS != 'true' && runner.os == 'Linux'
+        run: ./mvnw -ntp verify -Pstyle-checks ${{ matrix.java >= 21 && '-Pvirtual-threads' || '' }}
+      - if: runner.os != 'Linux'
+        run: ./mvnw -ntp verify
