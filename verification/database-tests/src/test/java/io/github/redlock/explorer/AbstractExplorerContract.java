@@ -7,6 +7,7 @@ package io.github.redlock.explorer;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 import io.github.redlock.support.DatabaseServer;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
@@ -29,7 +31,10 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class AbstractExplorerContract {
 
-	/** Skips the large families, which try the same cases in every build. */
+	/**
+	 * Skips the large families on the database servers. They try the same cases in every
+	 * build.
+	 */
 	private static final boolean SMALL_PROGRAMS_ONLY = Boolean.getBoolean("explorer.small");
 
 	private final List<Budget> budgets;
@@ -56,11 +61,20 @@ abstract class AbstractExplorerContract {
 	}
 
 	@TestFactory
-	Stream<DynamicNode> keepsGuarantee() {
+	Stream<DynamicNode> keepsGuaranteeInNamedScenarios() {
+		return inEachSetup((oracle, budget) -> named(oracle));
+	}
+
+	@TestFactory
+	@Tag("long")
+	Stream<DynamicNode> keepsGuaranteeInGeneratedPrograms() {
+		return inEachSetup(AbstractExplorerContract::generated);
+	}
+
+	private Stream<DynamicNode> inEachSetup(BiFunction<Oracle, Budget, Stream<DynamicTest>> tests) {
 		return this.budgets.stream().map((budget) -> {
 			Oracle oracle = new Oracle(budget.setup(), this.server);
-			return dynamicContainer(budget.setup().toString(),
-					Stream.concat(named(oracle), generated(oracle, budget)).onClose(oracle::close));
+			return dynamicContainer(budget.setup().toString(), tests.apply(oracle, budget).onClose(oracle::close));
 		});
 	}
 
@@ -78,7 +92,8 @@ abstract class AbstractExplorerContract {
 		Explorer explorer = new Explorer(oracle, seed);
 		return budget.families()
 			.stream()
-			.filter((family) -> family == Family.SMALLEST || !SMALL_PROGRAMS_ONLY)
+			.filter((family) -> family == Family.SMALLEST || !SMALL_PROGRAMS_ONLY
+					|| oracle.setup.database() == Database.H2)
 			.map((family) -> dynamicTest(family.name(),
 					() -> explorer.explore(family.programs(generator, seed), family.schedules)));
 	}
