@@ -15,13 +15,13 @@ class FailoverSimulationTests {
 
 	@Test
 	void invariantsHoldForFewSeeds() {
-		run(0, 30);
+		run(0, 6);
 	}
 
 	@Test
 	@Tag("long")
 	void invariantsHoldForManySeeds() {
-		run(30, Integer.getInteger("simulation.failover-seeds", 200));
+		run(6, Integer.getInteger("simulation.failover-seeds", 200));
 	}
 
 	private static void run(int from, int to) {

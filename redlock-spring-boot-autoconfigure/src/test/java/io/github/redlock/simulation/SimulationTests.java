@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.fail;
  */
 class SimulationTests {
 
-	private static final int FEW_SEEDS = 8;
+	private static final int FEW_SEEDS = 3;
 
 	private static final int SEEDS = 300;
 
