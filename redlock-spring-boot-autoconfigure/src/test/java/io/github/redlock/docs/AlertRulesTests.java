@@ -26,6 +26,7 @@ import io.micrometer.core.instrument.MockClock;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,7 @@ class AlertRulesTests {
 	}
 
 	@Test
+	@Tag("long")
 	void alertsFireOnlyUnderExpectedConditions(@TempDir Path directory) throws Exception {
 		Programs.assumeInstalled("promtool", isInstalled());
 		String cases = Files.readString(Path.of("src/test/resources/prometheus-alerts-test.yml"));
