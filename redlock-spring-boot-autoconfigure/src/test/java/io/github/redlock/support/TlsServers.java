@@ -46,8 +46,7 @@ public final class TlsServers {
 
 	/**
 	 * Return a key and certificate for a subject alternative name such as {@code
-	 * ip:127.0.0.1}. The result is cached, because generating a key takes one to two
-	 * seconds.
+	 * ip:127.0.0.1}. The result is cached, because generating a key takes about a second.
 	 */
 	public KeyStore certificateFor(String subjectAlternativeName) throws Exception {
 		synchronized (CACHE) {
@@ -64,9 +63,10 @@ public final class TlsServers {
 	public KeyStore newCertificateFor(String subjectAlternativeName) throws Exception {
 		Path store = Files.createTempDirectory(this.directory, "store").resolve("key.p12");
 		Path keytool = Path.of(System.getProperty("java.home"), "bin", "keytool");
-		Process process = new ProcessBuilder(keytool.toString(), "-genkeypair", "-alias", "redis", "-keyalg", "RSA",
-				"-dname", "CN=redis,OU=" + UUID.randomUUID(), "-ext", "san=" + subjectAlternativeName, "-validity", "2",
-				"-storetype", "PKCS12", "-keystore", store.toString(), "-storepass", new String(PASSWORD))
+		Process process = new ProcessBuilder(keytool.toString(), "-J-XX:TieredStopAtLevel=1", "-genkeypair", "-alias",
+				"redis", "-keyalg", "EC", "-groupname", "secp256r1", "-dname", "CN=redis,OU=" + UUID.randomUUID(),
+				"-ext", "san=" + subjectAlternativeName, "-validity", "2", "-storetype", "PKCS12", "-keystore",
+				store.toString(), "-storepass", new String(PASSWORD))
 			.inheritIO()
 			.start();
 		assertThat(process.waitFor()).isZero();

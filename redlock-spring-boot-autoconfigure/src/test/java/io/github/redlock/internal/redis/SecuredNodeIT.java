@@ -181,9 +181,9 @@ class SecuredNodeIT {
 		assertThat(error(probe(node(old.port(), restrict(context, Set.of("TLSv1.3"), null)))))
 			.hasMessageContaining("protocol_version");
 		assertThat(error(
-				probe(node(old.port(), restrict(context, null, Set.of("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"))))))
+				probe(node(old.port(), restrict(context, null, Set.of("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"))))))
 			.isNotNull();
-		SslBundle one = restrict(context, Set.of("TLSv1.2"), Set.of("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"));
+		SslBundle one = restrict(context, Set.of("TLSv1.2"), Set.of("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"));
 		assertThat(probe(node(old.port(), one))).isInstanceOf(Vote.Granted.class);
 	}
 
