@@ -23,6 +23,7 @@ import io.github.redlock.autoconfigure.RedlockConnectionDetails;
 import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeNodes;
+import io.github.redlock.support.ShortShutdown;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -91,7 +92,7 @@ class MigrationTests {
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withInitializer((context) -> context.getEnvironment().getPropertySources().addFirst(source));
 		runner.run((context) -> assertThat(context.getBean(RedlockConnectionDetails.class).getNodes()).hasSize(3));
-		FakeNodes.apply(runner, this.cluster).run((context) -> {
+		FakeNodes.apply(runner, this.cluster).with(ShortShutdown::apply).run((context) -> {
 			Redlock configured = context.getBean(Redlock.class);
 			// The drift is 1% of the TTL, plus 2ms.
 			Duration validity = configured.using("a", Duration.ofSeconds(10), LockHandle::remainingValidity);
