@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 /** A deliberate bug in the production code. */
 final class Mutant {
 
+	private static final List<Path> SOURCES = listSources();
+
 	private final String name;
 
 	private final List<Edit> edits = new ArrayList<>();
@@ -78,10 +80,15 @@ final class Mutant {
 	}
 
 	private static Path find(String file) {
+		return SOURCES.stream()
+			.filter((path) -> path.endsWith(file))
+			.findFirst()
+			.orElseThrow(() -> new IllegalStateException("There is no file " + file));
+	}
+
+	private static List<Path> listSources() {
 		try (Stream<Path> files = Files.walk(Path.of("src", "main"))) {
-			return files.filter((path) -> path.endsWith(file))
-				.findFirst()
-				.orElseThrow(() -> new IllegalStateException("There is no file " + file));
+			return files.toList();
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
