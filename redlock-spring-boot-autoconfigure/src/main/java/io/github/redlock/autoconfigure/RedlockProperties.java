@@ -40,7 +40,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * of using their wait time. By default, calls always use their wait time.
  * @param connectTimeout Timeout for connecting to a node.
  * @param commandTimeout Timeout for the response of a node. Should be much shorter than
- * the TTL. By default, 2s for a set of one or two nodes, and otherwise 200ms.
+ * the TTL. By default, 2s, but a set of three or more nodes gives up a connection on
+ * which the server is silent after 1.2s.
  * @param restartQuarantine Minimum uptime of a Redis server before it counts toward the
  * quorum. A server can lose its data in a restart, and this delay prevents it from
  * granting a lock that is still held. Must be at least the longest TTL in use. Set to 0

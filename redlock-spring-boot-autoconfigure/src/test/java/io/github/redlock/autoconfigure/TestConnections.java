@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
+import io.github.redlock.internal.core.quorum.CommandTimeout;
 import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
 import io.github.redlock.internal.redis.connection.JedisDriver;
@@ -80,10 +81,14 @@ public final class TestConnections {
 		return context.getBean(RedlockFactory.class).sets().get(0).nodes();
 	}
 
-	/** Create an empty set of nodes with the default timeouts. */
+	/** Create an empty set of nodes with the default timeouts for three nodes. */
 	public static RedisLockNodes nodes(String keyPrefix) {
-		return new RedisLockNodes(keyPrefix, Duration.ZERO, Duration.ofSeconds(1), Duration.ofMillis(400),
-				Duration.ofSeconds(1));
+		return nodes(keyPrefix, Duration.ZERO);
+	}
+
+	public static RedisLockNodes nodes(String keyPrefix, Duration restartQuarantine) {
+		return new RedisLockNodes(keyPrefix, restartQuarantine, Duration.ofSeconds(1),
+				CommandTimeout.of(null, 3).readTimeout(), Duration.ofSeconds(1));
 	}
 
 	/** Return the default settings of a standalone node. */

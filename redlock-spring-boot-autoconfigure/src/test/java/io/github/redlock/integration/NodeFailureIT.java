@@ -143,7 +143,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 		assertThatExceptionOfType(LockNotAcquiredException.class)
 			.isThrownBy(() -> redlock.acquire("a", options.withTtl(TTL)))
 			.satisfies((ex) -> assertThat(ex.getReason()).isEqualTo(Reason.NO_QUORUM));
-		// Allow for one command timeout and half a second of scheduling delay.
+		// Allow for the read timeout of 1.2s and half a second of scheduling delay.
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(waitTime, waitTime.plusMillis(700));
 		assertThatExceptionOfType(LockNotAcquiredException.class)
 			.isThrownBy(() -> redlock.tryAcquire("a", LockOptions.defaults().withTtl(TTL)))
@@ -256,6 +256,7 @@ class NodeFailureIT extends AbstractQuorumIT {
 		this.servers.server(0).freeze();
 		lock.release();
 		assertThat(client().acquire("b", NO_WAIT.withTtl(TTL)).isValid()).isTrue();
+		await().until(() -> !redlock.status().nodes().get(0).available());
 		this.servers.server(0).thaw();
 		await().atMost(Duration.ofSeconds(15)).until(() -> this.servers.holding("redlock:a") == 0);
 	}

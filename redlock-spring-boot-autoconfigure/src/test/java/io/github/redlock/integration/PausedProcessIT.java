@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -31,9 +31,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Simulates a long garbage collection by pausing a busy client process for more than
- * twice the command timeout. The Redis nodes remain healthy, so the lock calls must
- * succeed when the process resumes.
+ * Simulates a long garbage collection by pausing a busy client process for longer than
+ * the command timeout and the read timeout. The Redis nodes remain healthy, so the lock
+ * calls must succeed when the process resumes. A short timeout allows more pauses, which
+ * hit more places in the code.
  */
 @Tag("long")
 @Timeout(120)
@@ -42,14 +43,16 @@ class PausedProcessIT {
 
 	private static final int THREADS = 32;
 
-	private static final int PAUSES = 20;
-
 	@ParameterizedTest
-	@ValueSource(strings = { "jedis", "lettuce" })
-	void processPauseDoesNotCauseNodeTimeouts(String driver, @TempDir Path directory) throws Exception {
+	@CsvSource({ "jedis, 3, 2.5, ", "lettuce, 3, 2.5, ", "jedis, 20, 0.5, 200ms", "lettuce, 20, 0.5, 200ms" })
+	void processPauseDoesNotCauseNodeTimeouts(String driver, int pauses, String seconds, String timeout,
+			@TempDir Path directory) throws Exception {
 		try (RedisServers servers = new RedisServers(3)) {
-			List<String> command = Jvm.command(Client.class);
+			List<String> command = Jvm.command(Client.class, "-Dpauses=" + pauses, "-Dseconds=" + seconds);
 			command.add("redlock.client-type=" + driver);
+			if (timeout != null) {
+				command.add("redlock.command-timeout=" + timeout);
+			}
 			command.addAll(List.of(servers.properties()));
 			Path output = directory.resolve("output");
 			Process process = new ProcessBuilder(command).redirectErrorStream(true)
@@ -89,10 +92,10 @@ class PausedProcessIT {
 					}
 					awaitMoreLocks();
 					int pausesWithFailures = 0;
-					for (int i = 0; i < PAUSES; i++) {
+					for (int i = 0; i < Integer.getInteger("pauses"); i++) {
 						int before = failures.get();
-						assertThat(new ProcessBuilder("sh", "-c", "kill -STOP $0 && sleep 0.5 && kill -CONT $0",
-								String.valueOf(ProcessHandle.current().pid()))
+						assertThat(new ProcessBuilder("sh", "-c", "kill -STOP $0 && sleep $1 && kill -CONT $0",
+								String.valueOf(ProcessHandle.current().pid()), System.getProperty("seconds"))
 							.start()
 							.waitFor()).isZero();
 						awaitMoreLocks();

@@ -79,6 +79,11 @@ class MutantTests {
 		return find(Mutants.FAST_PATHS, "FastPathSimulation", 0);
 	}
 
+	@TestFactory
+	Stream<DynamicTest> detectsEverySplitVoteMutant() {
+		return find(Mutants.SPLIT_VOTES, "SplitVoteSimulation", 0);
+	}
+
 	private static Stream<DynamicTest> find(List<Mutant> mutants, String simulation, long firstSeed) {
 		// Use a fixed thread pool, because CompletableFuture starts a new thread for
 		// each task by default on machines with few processors.

@@ -342,12 +342,7 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 			case GRANTED -> onGranted(attempt, now);
 			case UNREACHABLE -> onUnreachable(attempt, now);
 			case REJECTED -> onRejected(attempt, now);
-			case CONTESTED -> {
-				this.splitVote.quorumResponded(attempt.round, now);
-				if (!this.backoff.isExhausted(now) && attempt.isOutdated()) {
-					onRejected(attempt, now);
-				}
-			}
+			case CONTESTED -> onContested(attempt, now);
 			case PENDING, STALE_TOKEN -> {
 			}
 		}
@@ -360,7 +355,11 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 
 	private void onGranted(Attempt attempt, long now) {
 		VotingRound round = attempt.round;
-		if (Validity.deadline(round.start, this.settings.ttl(), this.settings.driftFactor()) - now > 0) {
+		if (this.splitVote.hadWinner()) {
+			// This caller has lost the race, and would repeat the work of the winner.
+			fail(AcquisitionFailure.held(this.settings, attempt));
+		}
+		else if (Validity.deadline(round.start, this.settings.ttl(), this.settings.driftFactor()) - now > 0) {
 			succeed(round, round.start,
 					this.position.sharesLockValue() ? this.context.queues().share(round, this.settings) : null);
 		}
@@ -379,6 +378,23 @@ final class Acquisition implements WaitQueue.Waiter, ActiveLocks.Waiter {
 		}
 		else {
 			pauseOrFail(attempt, failure, now);
+		}
+	}
+
+	/** Decide whether to wait for the remaining nodes. See {@link SplitVote}. */
+	private void onContested(Attempt attempt, long now) {
+		long giveUpAt = this.splitVote.contestedSince(attempt.round, now) + SplitVote.PATIENCE_NANOS;
+		if (!this.backoff.isExhausted(now) && attempt.isOutdated()) {
+			onRejected(attempt, now);
+		}
+		else if (giveUpAt - now > 0) {
+			this.wakeup.at(giveUpAt);
+		}
+		else if (this.splitVote.tryEarlyRetry(attempt, now) || this.nodes.awaitsOnlyStalledNodes(attempt.round)) {
+			onRejected(attempt, now);
+		}
+		else {
+			this.wakeup.at(now + SplitVote.PATIENCE_NANOS);
 		}
 	}
 

@@ -21,10 +21,35 @@ import org.jspecify.annotations.Nullable;
  * them gave up, the work would run nowhere. They therefore retry with a queue ticket
  * during a short grace period, and the order of the tickets determines the winner.
  * <p>
- * The losers would inherit the lock if it became free during that period. A winner with a
- * minimum hold time therefore keeps the lock until the period has ended. Not thread-safe.
+ * The losers would inherit the lock if it became free during that period. A winner that
+ * has seen the split and has a minimum hold time therefore keeps the lock until the
+ * period has ended.
+ * <p>
+ * An attempt is <em>contested</em> if a quorum has responded without agreeing. Suppose
+ * that node 1 has granted it, node 2 has denied it, and node 3 is silent. The caller
+ * cannot tell two cases apart:
+ * <ul>
+ * <li>Node 3 hangs, and a simultaneous caller has node 2. Both must retry soon, because
+ * their tickets would expire while they waited for the command timeout.</li>
+ * <li>Node 2 has a leftover key, and node 3 is about to grant the lock. It is late
+ * because it is connecting, waiting for a replica or far away, or because this process
+ * was paused. Giving up would report a free resource as held.</li>
+ * </ul>
+ * A call therefore gives up its first two contested attempts after 200ms, provided that
+ * it can still retry. These <em>early retries</em> resolve the first case. Any other
+ * attempt waits longer unless the silent nodes are stalled, which resolves the second
+ * case. A retry that corrects a permit index or a token is not counted.
+ * <p>
+ * Not thread-safe.
  */
 final class SplitVote {
+
+	/**
+	 * How long a contested attempt waits for the remaining nodes before an early retry.
+	 * This time is well below the shortest lifetime of a queue entry, whatever the
+	 * command timeout.
+	 */
+	static final long PATIENCE_NANOS = Duration.ofMillis(200).toNanos();
 
 	private static final long MIN_GRACE_NANOS = Duration.ofMillis(50).toNanos();
 
@@ -36,10 +61,10 @@ final class SplitVote {
 	private static final int GRACE_ROUND_TRIPS = 8;
 
 	/**
-	 * How many times the grace period includes the wait for a silent node: for the
-	 * attempt that was split, and for the next one. The node then counts as unavailable.
+	 * The number of attempts that wait for a silent node before the tickets take effect:
+	 * the attempt that was split, and the one that enters the queues.
 	 */
-	private static final int TIMEOUTS = 2;
+	private static final int SPLIT_ATTEMPTS = 2;
 
 	private final Backoff backoff;
 
@@ -53,11 +78,18 @@ final class SplitVote {
 	/** The duration of the first rejected attempt. */
 	private long rejectedAfter;
 
-	/** The length of the grace period, which the first rejected attempt determines. */
+	/** The length of the grace period, or zero before the first rejected attempt. */
 	private long graceNanos;
 
 	/** The voting round that has entitled the caller to the grace period, if any. */
 	private @Nullable VotingRound split;
+
+	/** The latest voting round that was contested, if any. */
+	private @Nullable VotingRound contested;
+
+	private long contestedSince;
+
+	private int earlyRetries;
 
 	SplitVote(Backoff backoff, int quorum, Duration maxRoundTrip) {
 		this.backoff = backoff;
@@ -65,8 +97,53 @@ final class SplitVote {
 		this.maxRoundTrip = maxRoundTrip;
 	}
 
-	/** Record that a quorum has responded, although other nodes may still be silent. */
-	void quorumResponded(VotingRound round, long now) {
+	/** Record that a round is contested, and return since when it has been. */
+	long contestedSince(VotingRound round, long now) {
+		if (this.contested != round) {
+			this.contested = round;
+			this.contestedSince = now;
+			quorumResponded(round, now);
+		}
+		return this.contestedSince;
+	}
+
+	/**
+	 * Count an early retry of a contested attempt, and return whether it is allowed. The
+	 * grace period then leaves time for that retry, even if the timer was late. This
+	 * extends the period to at most 1.6s, so that a loser does not retry after a long
+	 * pause.
+	 */
+	boolean tryEarlyRetry(Attempt attempt, long now) {
+		if (this.earlyRetries == SPLIT_ATTEMPTS) {
+			return false;
+		}
+		// A correction takes no ticket, so it does not help to resolve a split.
+		if (!attempt.isCorrectable()) {
+			this.earlyRetries++;
+		}
+		startGracePeriod(attempt.firstRound, now);
+		long needed = now - this.backoff.startedAt + nanosToResolve(this.roundTrip);
+		this.graceNanos = Math.max(this.graceNanos, Math.min(needed, nanosToResolve(PATIENCE_NANOS)));
+		if (this.split != null) {
+			this.backoff.extendTo(this.graceNanos);
+		}
+		return !this.backoff.isExhausted(now) || graceEnd() - now > 0;
+	}
+
+	private void startGracePeriod(VotingRound round, long now) {
+		if (this.graceNanos == 0) {
+			quorumResponded(round, now);
+			this.rejectedAfter = elapsed(round, now);
+			long silence = Math.max(this.rejectedAfter - this.roundTrip, 0);
+			this.graceNanos = nanosToResolve(this.roundTrip) + SPLIT_ATTEMPTS * silence;
+		}
+	}
+
+	private static long nanosToResolve(long roundTrip) {
+		return Math.max(GRACE_ROUND_TRIPS * roundTrip, MIN_GRACE_NANOS);
+	}
+
+	private void quorumResponded(VotingRound round, long now) {
 		if (this.roundTrip < 0) {
 			this.roundTrip = elapsed(round, now);
 		}
@@ -79,12 +156,7 @@ final class SplitVote {
 
 	/** Decide whether a rejected attempt entitles the caller to the grace period. */
 	Decision resolve(VotingRound rejected, long now) {
-		if (this.graceNanos == 0) {
-			quorumResponded(rejected, now);
-			this.rejectedAfter = elapsed(rejected, now);
-			long silence = Math.max(this.rejectedAfter - this.roundTrip, 0);
-			this.graceNanos = Math.max(GRACE_ROUND_TRIPS * this.roundTrip, MIN_GRACE_NANOS) + TIMEOUTS * silence;
-		}
+		startGracePeriod(rejected, now);
 		if (!this.backoff.isExhausted(now) || graceEnd() - now <= 0 || hasOtherWinner(rejected)) {
 			return Decision.NO_GRACE;
 		}
@@ -107,7 +179,8 @@ final class SplitVote {
 
 	/**
 	 * Return whether late votes have shown that the vote was not split after all. That
-	 * winner has seen no split, and does not keep its lock for the grace period.
+	 * winner may have seen no split, and then does not keep its lock for the grace
+	 * period.
 	 */
 	boolean hadWinner() {
 		return this.split != null && hasOtherWinner(this.split);
@@ -121,7 +194,7 @@ final class SplitVote {
 	long nanosUntilLosersGiveUp(long now) {
 		long roundTrip = Math.min(2 * Math.max(this.rejectedAfter, MIN_GRACE_NANOS / GRACE_ROUND_TRIPS),
 				Nanos.of(this.maxRoundTrip));
-		long end = this.backoff.startedAt + Math.max(GRACE_ROUND_TRIPS * roundTrip, MIN_GRACE_NANOS) + roundTrip;
+		long end = this.backoff.startedAt + nanosToResolve(roundTrip) + roundTrip;
 		return (this.split != null) ? Math.max(end - now, 0) : 0;
 	}
 

@@ -10,35 +10,43 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time that a node has for a response, and the time on which estimates are based.
- * They differ only by default, and only if no node may fail: giving up on a node early
- * helps only if another node can vote instead.
+ * The times that derive from {@code redlock.command-timeout}. The default limit is far
+ * above the usual response time, because it includes the time in which the I/O threads of
+ * a busy application get no processor. That delays no call as long as a quorum of nodes
+ * responds and agrees.
  *
  * @param limit the time after which a request fails
  * @param expected the time within which a node that is not stalled responds
+ * @param readTimeout the time after which a connection is replaced if its server is
+ * silent. The requests on that connection fail, even if their limit has not elapsed
  */
-public record CommandTimeout(Duration limit, Duration expected) {
-
-	private static final Duration DEFAULT = Duration.ofMillis(200);
-
-	/** Outlasts a slow command of another client, such as the clearing of a cache. */
-	private static final Duration DEFAULT_WITHOUT_SPARE_NODE = Duration.ofSeconds(2);
+public record CommandTimeout(Duration limit, Duration expected, Duration readTimeout) {
 
 	/**
-	 * Return the timeout for a set of nodes.
-	 * @param configured the explicit value, if any
+	 * Outlasts a slow command of another client, such as the clearing of a cache, and the
+	 * delays that 200 computing threads cause on two processors.
+	 */
+	private static final Duration DEFAULT_LIMIT = Duration.ofSeconds(2);
+
+	private static final Duration DEFAULT_EXPECTED = Duration.ofMillis(200);
+
+	/**
+	 * If other nodes can vote instead, a silent connection is replaced early, so that a
+	 * hung node soon stops receiving requests.
+	 */
+	private static final Duration READ_TIMEOUT_WITH_SPARE_NODE = Duration.ofMillis(1200);
+
+	/**
+	 * Return the times for a set of nodes.
+	 * @param configured the explicit value, if any. It is also the expected time, because
+	 * the nodes may be in distant regions
 	 */
 	public static CommandTimeout of(@Nullable Duration configured, int nodes) {
-		return (configured != null) ? new CommandTimeout(configured, configured)
-				: new CommandTimeout((nodes <= 2) ? DEFAULT_WITHOUT_SPARE_NODE : DEFAULT, DEFAULT);
-	}
-
-	/**
-	 * Return the time after which a silent connection is replaced. Its request has failed
-	 * by then, and a node that has just recovered has had the time to respond.
-	 */
-	public Duration readTimeout() {
-		return this.limit.plus(this.expected);
+		if (configured != null) {
+			return new CommandTimeout(configured, configured, configured.multipliedBy(2));
+		}
+		return new CommandTimeout(DEFAULT_LIMIT, DEFAULT_EXPECTED,
+				(nodes > 2) ? READ_TIMEOUT_WITH_SPARE_NODE : DEFAULT_LIMIT.plus(DEFAULT_EXPECTED));
 	}
 
 }

@@ -62,7 +62,8 @@ public final class ManagedNode {
 	 */
 	private volatile @Nullable Duration roundTrip;
 
-	ManagedNode(LockNode node, int index, Quorum quorum, Duration timeout, TimeSource time, EventDispatcher events) {
+	ManagedNode(LockNode node, int index, Quorum quorum, CommandTimeout timeout, TimeSource time,
+			EventDispatcher events) {
 		this.node = node;
 		this.index = index;
 		this.quorum = quorum;
@@ -116,6 +117,11 @@ public final class ManagedNode {
 	/** See {@link PendingReleases#isBehind}. */
 	public boolean isBehindWithReleases(Predicate<String> resources) {
 		return this.releases.isBehind(resources);
+	}
+
+	/** See {@link RequestTimeouts#isStalled}. */
+	boolean isStalled() {
+		return this.timeouts.isStalled();
 	}
 
 	/** Return the number of acquisition requests that await a response. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.core.concurrent.Nanos;
@@ -59,7 +60,7 @@ public final class NodeGroup {
 			.reduce(Nanos.of(commandTimeout.limit()), Math::max);
 		List<ManagedNode> members = new ArrayList<>();
 		for (LockNode node : nodes) {
-			members.add(new ManagedNode(node, members.size(), this.quorum, commandTimeout.limit(), time, events));
+			members.add(new ManagedNode(node, members.size(), this.quorum, commandTimeout, time, events));
 		}
 		this.members = List.copyOf(members);
 	}
@@ -136,6 +137,16 @@ public final class NodeGroup {
 
 	public void sendTo(int node, VotingRound round) {
 		this.members.get(node).send(round, round.newMessage());
+	}
+
+	/**
+	 * Return whether a round is still contested, and all nodes that have not voted are
+	 * {@linkplain RequestTimeouts#isStalled() stalled}.
+	 */
+	public boolean awaitsOnlyStalledNodes(VotingRound round) {
+		return IntStream.range(0, this.members.size())
+			.allMatch((node) -> round.voteOf(node) != null || this.members.get(node).isStalled())
+				&& round.outcome() == VotingRound.Outcome.CONTESTED;
 	}
 
 	/** Return for how long too many nodes for a quorum have been failing, or -1. */

@@ -5,7 +5,6 @@
 
 package io.github.redlock.internal.core.quorum;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeoutException;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestTimeouts {
 
-	private static final int TICKS_PER_TIMEOUT = 4;
+	private static final int TICKS_PER_EXPECTED_RESPONSE = 4;
 
 	/**
 	 * The maximum number of requests that one timer run fails. The limit keeps a large
@@ -43,6 +42,8 @@ public final class RequestTimeouts {
 	private final TimeSource time;
 
 	private final long timeoutNanos;
+
+	private final long expectedNanos;
 
 	private final LockNode node;
 
@@ -66,9 +67,10 @@ public final class RequestTimeouts {
 	/** The last time at which the node answered its oldest request. */
 	private long answeredAt;
 
-	RequestTimeouts(LockNode node, TimeSource time, Duration timeout) {
+	RequestTimeouts(LockNode node, TimeSource time, CommandTimeout timeout) {
 		this.time = time;
-		this.timeoutNanos = Nanos.of(timeout);
+		this.timeoutNanos = Nanos.of(timeout.limit());
+		this.expectedNanos = Nanos.of(timeout.expected());
 		this.node = node;
 		this.maxDelayNanos = Nanos.of(node.maxDelay());
 		this.progressAt = time.nanoTime();
@@ -119,7 +121,7 @@ public final class RequestTimeouts {
 		Request oldest = this.unanswered.peek();
 		this.ticking = oldest != null;
 		if (oldest != null) {
-			long delay = Math.max(Math.min(dueAt(oldest) - clock, this.timeoutNanos / TICKS_PER_TIMEOUT), 0);
+			long delay = Math.max(Math.min(dueAt(oldest) - clock, this.expectedNanos / TICKS_PER_EXPECTED_RESPONSE), 0);
 			this.nextTickAt = now + delay;
 			this.time.schedule(delay, this::tick);
 		}
@@ -147,10 +149,23 @@ public final class RequestTimeouts {
 		return (oldest != null && clock() - dueAt(oldest) >= 0) ? oldest : null;
 	}
 
+	/**
+	 * Return whether the node has been silent for longer than its expected response time,
+	 * without one of the reasons that the timeout excludes.
+	 */
+	synchronized boolean isStalled() {
+		Request oldest = this.unanswered.peek();
+		return oldest != null && clock() - silentSince(oldest) >= this.expectedNanos;
+	}
+
 	private long dueAt(Request request) {
+		return silentSince(request) + this.timeoutNanos;
+	}
+
+	private long silentSince(Request request) {
 		long start = request.sentAt + Math.max(this.answeredAt - request.sentAt, 0);
 		long delay = Math.min(Math.max(this.progressAt - start, 0), this.maxDelayNanos);
-		return start + delay + this.timeoutNanos;
+		return start + delay;
 	}
 
 	/** A request that awaits its response. */

@@ -48,10 +48,11 @@ public final class TtlValidator {
 
 	public void warnIfShort(Duration ttl) {
 		if (ttl.compareTo(this.shortTtl) < 0 && this.tooShort.size() < MAX_WARNINGS && this.tooShort.add(ttl)) {
-			logger
-				.warn("TTL {}ms is less than {}ms, so a slow node can cause the lock to be lost. Increase the TTL, or set"
-						+ " redlock.command-timeout to at most a sixth of the TTL. This warning is logged once per TTL.",
-						ttl.toMillis(), this.shortTtl.toMillis());
+			logger.warn(
+					"TTL {}ms is less than {}ms, so a slow node can cause the lock to be lost. Use a TTL of at least 5s with"
+							+ " the default timeouts, or set redlock.command-timeout to at most a sixth of the TTL."
+							+ " This warning is logged once per TTL.",
+					ttl.toMillis(), this.shortTtl.toMillis());
 		}
 	}
 

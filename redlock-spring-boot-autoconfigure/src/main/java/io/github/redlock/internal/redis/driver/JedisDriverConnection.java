@@ -93,7 +93,7 @@ final class JedisDriverConnection extends DriverConnection {
 
 	/**
 	 * Raise the application's own read timeout while a socket is in use, so that it does
-	 * not end a request before the command timeout does.
+	 * not end a request before the library's timeouts do.
 	 */
 	synchronized void setMinReadTimeout(Duration timeout) {
 		this.minReadTimeout = Math.toIntExact(timeout.toMillis());

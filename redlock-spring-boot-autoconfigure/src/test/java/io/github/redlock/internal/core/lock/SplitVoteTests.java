@@ -20,16 +20,12 @@ import java.util.stream.Stream;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
-import io.github.redlock.internal.core.concurrent.TimeSource;
-import io.github.redlock.internal.core.node.LockMessage;
 import io.github.redlock.internal.core.node.LockNode;
-import io.github.redlock.internal.core.node.NotificationSource;
 import io.github.redlock.internal.core.node.Vote;
-import io.github.redlock.internal.core.node.VoteCallback;
 import io.github.redlock.internal.core.quorum.VotingRound;
 import io.github.redlock.internal.core.waiting.Backoff;
+import io.github.redlock.support.DistantNode;
 import io.github.redlock.support.FakeCluster;
-import io.github.redlock.support.FakeLockNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -126,6 +122,21 @@ class SplitVoteTests {
 		assertThat(runs).hasValue(1);
 	}
 
+	@Test
+	void simultaneousCallersGetAllPermitsWhileNodeHangs() {
+		this.cluster.node(2).freeze();
+		LockOptions options = LockOptions.builder().permits(2).build();
+		for (int race = 0; race < 20; race++) {
+			String resource = "pool" + race;
+			List<CompletableFuture<Optional<LockHandle>>> calls = Stream
+				.of(client(this.cluster, 0, 2, 2), client(this.cluster, 2, 0, 2), client(this.cluster, 1, 1, 0))
+				.map((region) -> region.tryAcquireAsync(resource, options))
+				.toList();
+			this.cluster.time().advance(Duration.ofSeconds(1));
+			assertThat(calls).as(resource).filteredOn((call) -> call.getNow(Optional.empty()).isPresent()).hasSize(2);
+		}
+	}
+
 	private static void runTask(Redlock region, LockOptions options, AtomicInteger runs) {
 		CompletionStage<Optional<LockHandle>> call = region.tryAcquireAsync(List.of("task"), options);
 		call.thenAccept((lock) -> lock.ifPresent((held) -> {
@@ -140,52 +151,6 @@ class SplitVoteTests {
 					Math.max(roundTripMillis[i] * 500_000L, 100_000)))
 			.toList();
 		return cluster.client((builder) -> builder.nodes(nodes));
-	}
-
-	/** Delays the messages between one client and a node. */
-	private record DistantNode(FakeLockNode node, TimeSource time,
-			long oneWayNanos) implements LockNode, NotificationSource {
-
-		private void travel(Runnable arrival) {
-			this.time.schedule(this.oneWayNanos, arrival);
-		}
-
-		@Override
-		public String name() {
-			return this.node.name();
-		}
-
-		@Override
-		public void send(LockMessage message, VoteCallback callback) {
-			travel(() -> this.node.send(message, (vote) -> travel(() -> callback.accept(vote))));
-		}
-
-		@Override
-		public TimeSource.Cancellable subscribe(String client, Listener listener) {
-			Listener delayed = new Listener() {
-
-				@Override
-				public void onNotification(long ticket, int index) {
-					travel(() -> listener.onNotification(ticket, index));
-				}
-
-				@Override
-				public void onSubscribed() {
-					travel(listener::onSubscribed);
-				}
-
-			};
-			// Opening the subscription takes two round trips, and subscribing takes a
-			// third.
-			CompletableFuture<TimeSource.Cancellable> subscription = new CompletableFuture<>();
-			this.time.schedule(5 * this.oneWayNanos, () -> subscription.complete(this.node.subscribe(client, delayed)));
-			return () -> subscription.thenAccept(TimeSource.Cancellable::cancel);
-		}
-
-		@Override
-		public void close() {
-		}
-
 	}
 
 	/** Each letter is a vote: G for a grant, any other letter for that holder's key. */

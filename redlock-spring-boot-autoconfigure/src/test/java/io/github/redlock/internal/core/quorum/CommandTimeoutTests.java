@@ -51,8 +51,8 @@ class CommandTimeoutTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(ints = { 1, 2 })
-	void stallFailsNoAttemptIfNoNodeMayFail(int nodes) {
+	@ValueSource(ints = { 1, 2, 3, 5 })
+	void delayOfAllResponsesFailsNoAttempt(int nodes) {
 		FakeCluster cluster = new FakeCluster(nodes);
 		DefaultRedlock redlock = client(cluster);
 		stall(cluster);
@@ -60,13 +60,13 @@ class CommandTimeoutTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "1, , 2200", "2, , 2200", "3, , 400", "1, PT2S, 4000", "3, PT0.7S, 1400" })
-	void connectionOutlastsItsRequest(int nodes, Duration configured, long expected) {
+	@CsvSource({ "1, , 2200", "2, , 2200", "3, , 1200", "1, PT2S, 4000", "3, PT0.7S, 1400" })
+	void silentConnectionIsReplacedEarlyOnlyByDefaultAndWithSpareNode(int nodes, Duration configured, long expected) {
 		assertThat(CommandTimeout.of(configured, nodes).readTimeout()).hasMillis(expected);
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "1, , 2000", "2, , 2000", "3, , 200", "1, 200, 200", "3, 700, 700" })
+	@CsvSource({ "1, , 2000", "2, , 2000", "3, , 2000", "1, 200, 200", "3, 700, 700" })
 	void silentNodesFailAttemptAfterTimeout(int nodes, Long configured, long expected) {
 		FakeCluster cluster = new FakeCluster(nodes);
 		DefaultRedlock redlock = client(cluster,
@@ -97,6 +97,20 @@ class CommandTimeoutTests {
 		stall(cluster);
 		assertThat(redlock.tryAcquire("a")).isEmpty();
 		assertThat(cluster.time().elapsed()).isLessThan(Duration.ofSeconds(2));
+	}
+
+	@Test
+	void splitVoteIsRetriedWhileSlowNodeAnswersEarlierRequests() {
+		FakeCluster cluster = new FakeCluster(3);
+		DefaultRedlock redlock = client(cluster);
+		cluster.node(2).latency(Duration.ofMillis(300), Duration.ofMillis(300));
+		for (int i = 0; i < 10; i++) {
+			redlock.acquire("other").close();
+			cluster.time().advance(Duration.ofMillis(100));
+		}
+		cluster.node(0).hold("a", "first rival", Duration.ofMillis(100));
+		cluster.node(2).hold("a", "second rival", Duration.ofSeconds(1));
+		assertThat(redlock.tryAcquire("a")).isPresent();
 	}
 
 	@Test

@@ -52,7 +52,7 @@ class ManagedNodeTests {
 	private final Map<String, LockValue> lockValues = new HashMap<>();
 
 	private ManagedNode manage(FakeLockNode node, TimeSource time) {
-		return new ManagedNode(node, 0, LockFixtures.quorum(3), TIMEOUT, time,
+		return new ManagedNode(node, 0, LockFixtures.quorum(3), CommandTimeout.of(TIMEOUT, 3), time,
 				new EventDispatcher("redlock", List.of(this.recorder), this.time, List.of()));
 	}
 
