@@ -85,9 +85,8 @@ record AcquisitionFailure(Reason reason, String detail, @Nullable String owner, 
 	}
 
 	static AcquisitionFailure tooSlow(VotingRound round) {
-		return new AcquisitionFailure(Reason.NO_QUORUM,
-				"too few nodes answered in time (" + round.describeFailures() + ")" + CHECK_NODES, null,
-				round.lastError());
+		return new AcquisitionFailure(Reason.NO_QUORUM, "too few nodes answered in time (" + round.describeFailures()
+				+ ")" + CHECK_NODES + ", and whether the application's CPU is saturated", null, round.lastError());
 	}
 
 	static AcquisitionFailure longOutage(VotingRound round) {

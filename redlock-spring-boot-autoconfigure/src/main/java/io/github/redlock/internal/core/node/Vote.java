@@ -125,6 +125,9 @@ public sealed interface Vote {
 		public static final Failed EXPIRED = new Failed(FailureReason.DOWN,
 				new IllegalStateException("The request expired before it could be sent"));
 
+		/** The end of a message about a timeout. */
+		public static final String TIMEOUT_CAUSES = " (the server or the network is slow, or the application's CPU is saturated)";
+
 		/** Describe the failure in a few words, without class names. */
 		public String describe() {
 			return describe(this.error);

@@ -134,8 +134,8 @@ public final class RequestTimeouts {
 			}
 			Request overdue = findOverdue();
 			for (int i = 0; i < MAX_FAILURES_PER_TICK && overdue != null; i++) {
-				settle(overdue, new Vote.Failed(FailureReason.TIMEOUT,
-						new TimeoutException("no response within " + this.timeoutNanos / 1_000_000 + "ms")));
+				settle(overdue, new Vote.Failed(FailureReason.TIMEOUT, new TimeoutException(
+						"no response within " + this.timeoutNanos / 1_000_000 + "ms" + Vote.Failed.TIMEOUT_CAUSES)));
 				overdue = findOverdue();
 			}
 		}

@@ -204,7 +204,8 @@ final class JedisDriverConnection extends DriverConnection {
 		catch (JedisException ex) {
 			if (ConnectionFailure.isTimeout(ex) && SystemTimeSource.systemNanoTime() - dueAt > MAX_LATENESS_NANOS) {
 				// Omit the cause, because calls are not repeated after a timeout.
-				throw new ConnectionFailure("no response in time (this process may have been paused)", null);
+				throw new ConnectionFailure(
+						"no response in time (this process may have been paused, or its CPU may be saturated)", null);
 			}
 			throw ex;
 		}

@@ -27,6 +27,8 @@ public final class ConnectionFailure extends RedisConnectionFailureException {
 
 	private static final long serialVersionUID = 1L;
 
+	private static final String NO_RESPONSE = "no response in time" + Vote.Failed.TIMEOUT_CAUSES;
+
 	public ConnectionFailure(String message, @Nullable Throwable cause) {
 		super(message, cause);
 	}
@@ -38,7 +40,7 @@ public final class ConnectionFailure extends RedisConnectionFailureException {
 		if (error instanceof ConnectionFailure) {
 			return error;
 		}
-		return new ConnectionFailure(isTimeout(error) ? "no response in time" : describe(error), error);
+		return new ConnectionFailure(isTimeout(error) ? NO_RESPONSE : describe(error), error);
 	}
 
 	/**
@@ -59,10 +61,8 @@ public final class ConnectionFailure extends RedisConnectionFailureException {
 					+ "); check that the server is running with TLS, and check the trusted and client certificates in ssl.bundle",
 					error);
 		}
-		return new ConnectionFailure(
-				isTimeout(error) ? "no response in time" : "the connection failed during the handshake (" + problem
-						+ "); if the server requires TLS, use rediss:// or ssl.enabled=true",
-				error);
+		return new ConnectionFailure(isTimeout(error) ? NO_RESPONSE : "the connection failed during the handshake ("
+				+ problem + "); if the server requires TLS, use rediss:// or ssl.enabled=true", error);
 	}
 
 	/**

@@ -163,7 +163,7 @@ class ManagedNodeTests {
 		assertThat(this.votes).isEmpty();
 		this.time.advance(Duration.ofNanos(1));
 		assertThat(failure(0).reason()).isEqualTo(FailureReason.TIMEOUT);
-		assertThat(failure(0).error()).hasMessage("no response within 200ms");
+		assertThat(failure(0).error()).hasMessageContainingAll("no response within 200ms", "CPU is saturated");
 	}
 
 	@Test
