@@ -118,8 +118,8 @@ class OperatorViewIT {
 	private void start(String... properties) {
 		List<String> all = new ArrayList<>(List.of("server.port=0", "spring.application.name=shop",
 				"management.endpoints.web.exposure.include=health,redlock",
-				"management.endpoint.health.show-details=always", "redlock.connect-timeout=1s",
-				"management.health.redis.enabled=false", "spring.lifecycle.timeout-per-shutdown-phase=1s"));
+				"management.endpoint.health.show-details=always", "management.health.redis.enabled=false",
+				"spring.lifecycle.timeout-per-shutdown-phase=1s"));
 		for (int i = 0; i < 3; i++) {
 			all.add("redlock.nodes[" + i + "].host=127.0.0.1");
 			all.add("redlock.nodes[" + i + "].port=" + this.servers.server(i).port());

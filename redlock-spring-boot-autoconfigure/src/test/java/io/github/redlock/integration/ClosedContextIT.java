@@ -60,10 +60,7 @@ class ClosedContextIT {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
-		.withPropertyValues(this.servers.properties())
-		// Use a long timeout, because the first command loads the driver classes, which
-		// is slow on a busy machine.
-		.withPropertyValues("redlock.command-timeout=2s");
+		.withPropertyValues(this.servers.properties());
 
 	@AfterEach
 	void stop() {

@@ -81,13 +81,13 @@ class ClusterShardIT {
 	private ApplicationContextRunner runner(ClientType client) {
 		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withBean(RedlockListener.class, () -> this.events)
-			.withPropertyValues("redlock.client-type=" + client, "redlock.command-timeout=500ms",
+			.withPropertyValues("redlock.client-type=" + client,
 					"redlock.nodes[0].cluster.nodes=127.0.0.1:" + this.cluster.server(1).port());
 	}
 
 	@Test
 	void firstAttemptFollowsRedirectAfterSlotHasMoved() {
-		runner(ClientType.JEDIS).withPropertyValues("redlock.command-timeout=5s").run((context) -> {
+		runner(ClientType.JEDIS).run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
 			String resource = resourcesOfShard(0, "r").findFirst().orElseThrow();
 			redlock.acquire(resource, RENEWED).release();
@@ -250,7 +250,7 @@ class ClusterShardIT {
 	@EnumSource
 	@Tag("long")
 	void callWaitsForShortMoveOfItsSlotAndReportsLongMoveAsOutage(ClientType client) {
-		runner(client).withPropertyValues("redlock.command-timeout=200ms").run((context) -> {
+		runner(client).run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
 			String resource = resourcesOfShard(0, "r").findFirst().orElseThrow();
 			redlock.acquire(resource, RENEWED).release();

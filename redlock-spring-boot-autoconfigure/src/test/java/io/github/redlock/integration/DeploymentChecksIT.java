@@ -53,7 +53,7 @@ class DeploymentChecksIT {
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(
 				AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
-		.withPropertyValues("redlock.nodes=127.0.0.1:" + this.server.port(), "redlock.command-timeout=2s");
+		.withPropertyValues("redlock.nodes=127.0.0.1:" + this.server.port());
 
 	@ParameterizedTest
 	@ValueSource(strings = { "jedis", "lettuce" })

@@ -55,11 +55,8 @@ class HeldLockIT {
 	private final Jedis administrator = this.opened.add(this.server.connect());
 
 	private DefaultRedlock connect() {
-		return (DefaultRedlock) this.opened.add(Redlock.builder()
-			.node("redis://127.0.0.1:" + this.proxy.port())
-			.commandTimeout(Duration.ofMillis(500))
-			.closeTimeout(Duration.ZERO)
-			.build());
+		return (DefaultRedlock) this.opened
+			.add(Redlock.builder().node("redis://127.0.0.1:" + this.proxy.port()).closeTimeout(Duration.ZERO).build());
 	}
 
 	@Test

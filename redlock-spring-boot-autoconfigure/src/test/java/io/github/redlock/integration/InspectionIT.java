@@ -63,16 +63,11 @@ class InspectionIT {
 	private final AutoCloseExtension opened = new AutoCloseExtension();
 
 	private DefaultRedlock client(String prefix, String owner, RedisServers servers) {
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes(prefix, Duration.ZERO, Duration.ofSeconds(1),
-				Duration.ofSeconds(2), Duration.ofSeconds(1)));
+		RedisLockNodes nodes = this.opened.add(TestConnections.nodes(prefix));
 		servers.servers()
 			.forEach((server) -> nodes.add(TestConnections.named("node" + server.port()),
 					TestConnections.to(server.port())));
-		return this.opened.add(TestClients.builder()
-			.nodes(nodes.nodes())
-			.owner(owner)
-			.commandTimeout(Duration.ofSeconds(1))
-			.assemble());
+		return this.opened.add(TestClients.builder().nodes(nodes.nodes()).owner(owner).assemble());
 	}
 
 	@Test
@@ -149,8 +144,7 @@ class InspectionIT {
 	@Tag("long")
 	void failsInsteadOfReportingFreeLockWhileRestartedServerIsInQuarantine() {
 		RedisServer server = this.opened.add(new RedisServers(1)).server(0);
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ofSeconds(2),
-				Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(1)));
+		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:", Duration.ofSeconds(2)));
 		nodes.add(TestConnections.named("node"), TestConnections.to(server.port()));
 		Inspectable inspector = nodes.nodes().get(0).inspector();
 		await().ignoreExceptions().until(() -> inspector.inspect("a").join().holders().isEmpty());
@@ -214,7 +208,7 @@ class InspectionIT {
 		RedisCluster cluster = this.opened.add(new RedisCluster());
 		ApplicationContextRunner runner = new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
-			.withPropertyValues("redlock.client-type=" + client, "redlock.command-timeout=1s",
+			.withPropertyValues("redlock.client-type=" + client,
 					"redlock.nodes[0].cluster.nodes=127.0.0.1:" + cluster.server(0).port());
 		List<String> names = IntStream.range(10, 40).mapToObj((i) -> "order:" + i).toList();
 		for (String prefix : List.of("redlock:{tag}:", "redlock:")) {
@@ -247,10 +241,7 @@ class InspectionIT {
 	@Test
 	void forcedReleaseKeepsKeyWithoutExpiry() {
 		try (RedisServers own = new RedisServers(1);
-				Redlock redlock = Redlock.builder()
-					.node("redis://127.0.0.1:" + own.server(0).port())
-					.commandTimeout(Duration.ofSeconds(5))
-					.build();
+				Redlock redlock = Redlock.builder().node("redis://127.0.0.1:" + own.server(0).port()).build();
 				Jedis jedis = new Jedis("127.0.0.1", own.server(0).port())) {
 			jedis.set("redlock:settings", "text");
 			assertThatExceptionOfType(RedlockException.class).isThrownBy(() -> redlock.forceRelease("settings"))

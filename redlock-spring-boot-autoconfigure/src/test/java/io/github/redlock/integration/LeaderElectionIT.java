@@ -102,12 +102,11 @@ class LeaderElectionIT {
 	}
 
 	private static DefaultRedlock connect(String ports, String owner) {
-		RedisLockNodes nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
-				Duration.ofSeconds(2), Duration.ofSeconds(1));
+		RedisLockNodes nodes = TestConnections.nodes("redlock:");
 		for (String port : ports.split(",", -1)) {
 			nodes.add(TestConnections.named("127.0.0.1:" + port), TestConnections.to(Integer.parseInt(port)));
 		}
-		return TestClients.builder().nodes(nodes.nodes()).owner(owner).commandTimeout(Duration.ofSeconds(1)).assemble();
+		return TestClients.builder().nodes(nodes.nodes()).owner(owner).assemble();
 	}
 
 	/** A process that remains the leader until its standard input is closed. */

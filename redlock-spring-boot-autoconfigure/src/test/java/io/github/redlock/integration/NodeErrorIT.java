@@ -353,8 +353,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 	}
 
 	private DefaultRedlock quarantining(Duration quarantine) {
-		RedisLockNodes nodes = new RedisLockNodes("redlock:", quarantine, Duration.ofSeconds(1), Duration.ofMillis(400),
-				Duration.ofSeconds(1));
+		RedisLockNodes nodes = TestConnections.nodes("redlock:", quarantine);
 		for (int i = 0; i < 3; i++) {
 			nodes.add(TestConnections.named("node" + i), TestConnections.to(this.servers.server(i).port()));
 		}

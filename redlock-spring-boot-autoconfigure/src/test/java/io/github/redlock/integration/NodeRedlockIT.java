@@ -54,12 +54,11 @@ class NodeRedlockIT {
 		Programs.assumeInstalled("node-redlock", Files.isDirectory(MODULES.resolve("redlock")));
 		this.servers = new RedisServers(3);
 		this.servers.servers().forEach((server) -> server.permit("~*", "&*", "+exists"));
-		this.nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(2),
-				Duration.ofSeconds(1));
+		this.nodes = TestConnections.nodes("");
 		this.servers.servers()
 			.forEach((server) -> this.nodes.add(TestConnections.named("node" + server.port()),
 					TestConnections.to(server.port())));
-		this.redlock = TestClients.builder().nodes(this.nodes.nodes()).commandTimeout(Duration.ofSeconds(1)).assemble();
+		this.redlock = TestClients.builder().nodes(this.nodes.nodes()).assemble();
 		ProcessBuilder builder = new ProcessBuilder(List.of("node",
 				Path.of("src/test/resources/node-redlock.js").toAbsolutePath().toString(),
 				this.servers.servers().stream().map((server) -> "" + server.port()).collect(Collectors.joining(","))));

@@ -82,7 +82,7 @@ class ReshardingIT {
 		String resource = resourceOfTheFirstServer();
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withPropertyValues(this.servers.properties())
-			.withPropertyValues("redlock.client-type=" + client, "redlock.command-timeout=500ms",
+			.withPropertyValues("redlock.client-type=" + client,
 					"redlock.nodes[2].cluster.nodes=127.0.0.1:" + this.cluster.server(0).port())
 			.run((context) -> {
 				DefaultRedlock redlock = context.getBean(DefaultRedlock.class);

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 import ch.qos.logback.classic.Level;
-import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
@@ -86,8 +86,7 @@ class SharedServerIT {
 		TcpProxy second = aliasFor(this.servers.server(0));
 		TcpProxy third = aliasFor(this.servers.server(1));
 		List<String> log = LogCapture.during(Level.ERROR, () -> {
-			RedisLockNodes nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(2),
-					Duration.ofSeconds(4), Duration.ofSeconds(1));
+			RedisLockNodes nodes = TestConnections.nodes("redlock:");
 			for (int port : new int[] { this.servers.server(0).port(), second.port(), third.port() }) {
 				nodes.add(TestConnections.named("127.0.0.1:" + port), TestConnections.to(port));
 			}

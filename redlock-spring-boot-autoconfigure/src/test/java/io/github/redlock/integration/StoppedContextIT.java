@@ -41,8 +41,7 @@ class StoppedContextIT {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
-		.withPropertyValues(this.servers.properties())
-		.withPropertyValues("redlock.command-timeout=500ms");
+		.withPropertyValues(this.servers.properties());
 
 	/**
 	 * Count the client connections of all servers, excluding the connections that this

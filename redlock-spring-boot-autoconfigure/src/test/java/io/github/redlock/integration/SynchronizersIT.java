@@ -84,7 +84,6 @@ class SynchronizersIT {
 		DefaultRedlock client = TestClients.builder()
 			.nodes(nodes.nodes())
 			.owner("pid" + ProcessHandle.current().pid())
-			.commandTimeout(Duration.ofSeconds(5))
 			.assemble();
 		client.getSemaphore("connected", 2).acquire().close();
 		return client;

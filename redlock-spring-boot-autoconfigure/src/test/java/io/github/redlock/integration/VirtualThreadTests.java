@@ -72,7 +72,6 @@ class VirtualThreadTests {
 
 	private final DefaultRedlockBuilder builder = TestClients.builder()
 		.time(watched(TimeSource.class, this.time))
-		.commandTimeout(Duration.ofSeconds(30))
 		.nodes(new InMemoryNodes(System::nanoTime).newNodes()
 			.stream()
 			.map((node) -> watched(LockNode.class, node))

@@ -38,12 +38,6 @@ final class ShopInstances implements AutoCloseable {
 	 */
 	private static final boolean SCREENSHOTS = Boolean.getBoolean("screenshots");
 
-	/**
-	 * A long timeout prevents nodes from being marked unavailable on a busy build
-	 * machine.
-	 */
-	private static final String COMMAND_TIMEOUT = "--redlock.command-timeout=1s";
-
 	private final ShopPorts ports;
 
 	private final ConfigurableApplicationContext first;
@@ -52,8 +46,8 @@ final class ShopInstances implements AutoCloseable {
 
 	ShopInstances() throws IOException {
 		this.ports = SCREENSHOTS ? new ShopPorts(List.of(7101, 7102, 7103), 7100) : ShopPorts.free(NODES);
-		this.first = new SpringApplicationBuilder(TicketShopApplication.class).run(this.ports
-			.firstInstanceArguments("--server.port=" + (SCREENSHOTS ? 8080 : 0), COMMAND_TIMEOUT, HOST_NAME));
+		this.first = new SpringApplicationBuilder(TicketShopApplication.class)
+			.run(this.ports.firstInstanceArguments("--server.port=" + (SCREENSHOTS ? 8080 : 0), HOST_NAME));
 		this.second = startInstance("join");
 	}
 
@@ -62,8 +56,8 @@ final class ShopInstances implements AutoCloseable {
 	 */
 	ConfigurableApplicationContext startInstance(String profile, String... properties) {
 		return new SpringApplicationBuilder(TicketShopApplication.class).properties(properties)
-			.run(this.ports.additionalInstanceArguments("--server.port=" + (SCREENSHOTS ? 8081 : 0), COMMAND_TIMEOUT,
-					HOST_NAME, "--spring.application.name=" + SECOND_NAME, "--spring.profiles.active=" + profile));
+			.run(this.ports.additionalInstanceArguments("--server.port=" + (SCREENSHOTS ? 8081 : 0), HOST_NAME,
+					"--spring.application.name=" + SECOND_NAME, "--spring.profiles.active=" + profile));
 	}
 
 	static String address(ConfigurableApplicationContext instance) {

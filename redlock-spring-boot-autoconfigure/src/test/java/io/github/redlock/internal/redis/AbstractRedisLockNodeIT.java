@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.github.redlock.internal.core.node.Inspectable.Holder;
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.core.node.Inspectable;
+import io.github.redlock.internal.core.node.Inspectable.Holder;
 import io.github.redlock.internal.core.node.LockCommand;
 import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.core.node.LockNodeContract;
@@ -62,8 +63,7 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 	void connectNode() {
 		this.jedis = server.connect();
 		this.jedis.flushAll();
-		this.nodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(10),
-				Duration.ofSeconds(1));
+		this.nodes = TestConnections.nodes("redlock:");
 		connect(this.nodes, server.port());
 	}
 

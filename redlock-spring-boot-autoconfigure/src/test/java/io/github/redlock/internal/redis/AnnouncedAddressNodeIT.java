@@ -70,8 +70,7 @@ class AnnouncedAddressNodeIT {
 		for (ClientType client : ClientType.values()) {
 			new ApplicationContextRunner()
 				.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, RedlockAutoConfiguration.class))
-				.withPropertyValues("redlock.client-type=" + client, "redlock.connect-timeout=5s",
-						"redlock.command-timeout=2s",
+				.withPropertyValues("redlock.client-type=" + client,
 						"spring.ssl.bundle.pem.redis.truststore.certificate=file:" + trusted,
 						"redlock.nodes[0].ssl.bundle=redis", "redlock.nodes[0].cluster.nodes=localhost:" + seed.port())
 				.run((context) -> {

@@ -89,6 +89,7 @@ class BadReplyTests {
 
 	private static void run(RedisLockNodes nodes, List<Server> servers, AtomicInteger granted, AtomicInteger rejected) {
 		LockOptions options = LockOptions.builder().waitTime(Duration.ofMillis(300)).build();
+		// Many replies are incomplete on purpose, and each of them costs a timeout.
 		try (DefaultRedlock redlock = TestClients.builder()
 			.nodes(nodes.nodes())
 			.commandTimeout(Duration.ofMillis(80))

@@ -84,7 +84,7 @@ class ConnectionSettingsIT {
 
 	private static ApplicationContextRunner runner(String driver) {
 		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
-			.withPropertyValues("redlock.client-type=" + driver, "redlock.connect-timeout=5s");
+			.withPropertyValues("redlock.client-type=" + driver);
 	}
 
 }

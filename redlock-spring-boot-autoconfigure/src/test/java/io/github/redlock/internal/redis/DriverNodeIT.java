@@ -87,8 +87,7 @@ class DriverNodeIT {
 				? new RedisClusterConfiguration(List.of("127.0.0.1:" + cluster.server(0).port()))
 				: new RedisStandaloneConfiguration("127.0.0.1", server.port()));
 		this.opened.add(((DisposableBean) factory)::destroy);
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5),
-				Duration.ofSeconds(10), Duration.ofSeconds(1)));
+		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:"));
 		nodes.add("driver", factory, null);
 		return nodes.nodes().get(0);
 	}
@@ -201,8 +200,7 @@ class DriverNodeIT {
 			.connect(new RedisStandaloneConfiguration("127.0.0.1", restarted.port()));
 		this.opened.add(((DisposableBean) factory)::destroy);
 		Duration twoSeconds = Duration.ofSeconds(2);
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", twoSeconds, twoSeconds,
-				twoSeconds.multipliedBy(2), Duration.ofSeconds(1)));
+		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:", twoSeconds));
 		nodes.add("driver", factory, null);
 		LockNode node = nodes.nodes().get(0);
 		await().until(() -> Votes.ask(node, LockCommand.PROBE, LockRequest.NOTHING).join() instanceof Vote.Granted);
@@ -220,8 +218,7 @@ class DriverNodeIT {
 	void quarantinedServerAcceptsHeartbeatsAndLaterLocksWithoutProbe() {
 		RedisServer restarted = this.opened.add(new RedisServer());
 		Duration second = Duration.ofSeconds(1);
-		RedisLockNodes nodes = this.opened
-			.add(new RedisLockNodes("redlock:", Duration.ofSeconds(3), second, second.multipliedBy(2), second));
+		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:", Duration.ofSeconds(3)));
 		nodes.add(TestConnections.named("idle"), TestConnections.to(restarted.port()));
 		LockNode node = nodes.nodes().get(0);
 		MembershipStore store = (MembershipStore) node;

@@ -110,8 +110,7 @@ class HeartbeatNodeIT {
 	}
 
 	private List<LockNode> nodes() {
-		RedisLockNodes nodes = this.opened
-			.add(new RedisLockNodes("redlock:", Duration.ZERO, LIFETIME, LIFETIME, LIFETIME));
+		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:"));
 		nodes.add(TestConnections.named("a"), TestConnections.to(this.server.port()));
 		return nodes.nodes();
 	}

@@ -74,14 +74,13 @@ class PipelinedNodeIT {
 	}
 
 	private Redlock client(Driver driver) {
-		Redlock.Builder builder = Redlock.builder().node("node", start(driver)).commandTimeout(TIMEOUT);
+		Redlock.Builder builder = Redlock.builder().node("node", start(driver));
 		return this.opened.add(builder.defaultOptions(LockOptions.defaults().withTtl(Duration.ofMinutes(10))).build());
 	}
 
 	private LockNode connect(Driver driver) {
 		RedisConnectionFactory factory = start(driver);
-		RedisLockNodes nodes = this.opened.add(
-				new RedisLockNodes("redlock:", Duration.ZERO, TIMEOUT, TIMEOUT.multipliedBy(2), Duration.ofSeconds(1)));
+		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:"));
 		nodes.add("node", factory, null);
 		LockNode node = nodes.nodes().get(0);
 		assertThat(Votes.ask(node, LockCommand.RELEASE, request("unused")).join()).isEqualTo(Vote.Missing.INSTANCE);
@@ -135,7 +134,7 @@ class PipelinedNodeIT {
 		RedisConnectionFactory unknown = mock();
 		given(unknown.getConnection())
 			.willAnswer((call) -> mock(RedisConnection.class, delegatesTo(lettuce.getConnection())));
-		Redlock redlock = this.opened.add(Redlock.builder().node("node", unknown).commandTimeout(TIMEOUT).build());
+		Redlock redlock = this.opened.add(Redlock.builder().node("node", unknown).build());
 		redlock.acquire("first").close();
 		LockHandle lock = redlock.acquire("a");
 		this.proxy.swallowReplies();

@@ -84,8 +84,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	@Test
 	void reconnectsAfterServerRestart() {
 		RedisServer own = new RedisServer();
-		RedisLockNodes ownNodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
-				Duration.ofSeconds(10), Duration.ofSeconds(1));
+		RedisLockNodes ownNodes = TestConnections.nodes("redlock:");
 		ownNodes.add(TestConnections.named("own"), TestConnections.to(own.port()));
 		LockNode node = ownNodes.nodes().get(0);
 		assertThat(await(Votes.ask(node, LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
@@ -102,8 +101,7 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	@Test
 	void reportsWrongPasswordAsUnhealthy() {
 		RedisServer own = new RedisServer().permit("resetpass", ">secret");
-		RedisLockNodes ownNodes = new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
-				Duration.ofSeconds(10), Duration.ofSeconds(1));
+		RedisLockNodes ownNodes = TestConnections.nodes("redlock:");
 		ownNodes.add(TestConnections.named("right"), TestConnections.to(own.port(), null, "secret", 3, null));
 		ownNodes.add(TestConnections.named("wrong"), TestConnections.to(own.port(), null, "guess", 0, null));
 		assertThat(await(Votes.ask(ownNodes.nodes().get(0), LockCommand.PROBE, LockRequest.NOTHING)))

@@ -21,6 +21,7 @@ import io.github.redlock.internal.core.node.LockCommand;
 import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.internal.core.node.Vote;
+import io.github.redlock.internal.core.quorum.CommandTimeout;
 import io.github.redlock.internal.redis.PipelinedNodeIT.Driver;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.LogCapture;
@@ -71,8 +72,9 @@ class ReplicatedNodeIT {
 	private LockNode connect(RedisConnectionFactory factory, Integer waitForReplicas) {
 		this.factory = factory;
 		this.opened.add(((DisposableBean) this.factory)::destroy);
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5),
-				Duration.ofSeconds(2), Duration.ofMillis(500)));
+		// Many of these tests wait for the replica timeout, so it is half of the default.
+		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
+				CommandTimeout.of(null, 1).readTimeout(), Duration.ofMillis(500)));
 		nodes.add("node", this.factory, waitForReplicas);
 		return nodes.nodes().get(0);
 	}
@@ -246,8 +248,7 @@ class ReplicatedNodeIT {
 		RedisConnectionFactory shared = driver
 			.connect(new RedisStandaloneConfiguration("127.0.0.1", this.endpoint.port()));
 		this.opened.add(((DisposableBean) shared)::destroy);
-		Redlock redlock = this.opened
-			.add(Redlock.builder().node("node", shared).commandTimeout(Duration.ofSeconds(1)).build());
+		Redlock redlock = this.opened.add(Redlock.builder().node("node", shared).build());
 		LockHandle lock = redlock.acquire("a", Duration.ofMinutes(5));
 		replica.promote();
 		assertThat(lock.release()).isTrue();

@@ -22,13 +22,13 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Address;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Sentinel;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Server;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Topology;
-import io.github.redlock.autoconfigure.RedlockConnectionDetails;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisCluster;
 import io.github.redlock.support.RedisSentinel;
@@ -81,7 +81,6 @@ class RotatedCredentialsIT {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
-		.withPropertyValues("redlock.connect-timeout=5s", "redlock.command-timeout=2s")
 		.withBean(RedlockConnectionDetails.class, () -> () -> List.of(this.current.get()));
 
 	@TempDir
@@ -229,8 +228,7 @@ class RotatedCredentialsIT {
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class, SslAutoConfiguration.class))
 			.withPropertyValues("redlock.nodes[0].host=127.0.0.1", "redlock.nodes[0].port=" + server.port(),
-					"redlock.nodes[0].ssl.bundle=client", "redlock.connect-timeout=5s", "redlock.command-timeout=2s",
-					"spring.ssl.bundle.pem.client.keystore.certificate=" + file,
+					"redlock.nodes[0].ssl.bundle=client", "spring.ssl.bundle.pem.client.keystore.certificate=" + file,
 					"spring.ssl.bundle.pem.client.keystore.private-key=" + file,
 					"spring.ssl.bundle.pem.client.truststore.certificate=" + tls().certificateFile(serverKeyStore),
 					"spring.ssl.bundle.pem.client.reload-on-update=true",

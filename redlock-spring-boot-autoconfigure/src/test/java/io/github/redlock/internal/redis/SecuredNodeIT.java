@@ -52,8 +52,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 /** Tests for TLS and ACLs on real servers. */
 class SecuredNodeIT {
 
-	private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
-
 	@RegisterExtension
 	private final AutoCloseExtension opened = new AutoCloseExtension();
 
@@ -65,8 +63,7 @@ class SecuredNodeIT {
 	}
 
 	private LockNode node(RedisServer server, String user, String password, SslBundle ssl) {
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(5),
-				Duration.ofSeconds(10), Duration.ofSeconds(1)));
+		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:"));
 		nodes.add(TestConnections.named("secured"), TestConnections.to(server.port(), user, password, 0, ssl));
 		return nodes.nodes().get(0);
 	}
@@ -77,8 +74,7 @@ class SecuredNodeIT {
 	}
 
 	private LockNode node(int port, SslBundle tls) {
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, CONNECT_TIMEOUT,
-				Duration.ofMillis(400), Duration.ofSeconds(1)));
+		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:"));
 		nodes.add(TestConnections.named("secured"), TestConnections.to(port, null, null, 0, tls));
 		return nodes.nodes().get(0);
 	}
@@ -93,7 +89,6 @@ class SecuredNodeIT {
 		RedisServer server = this.opened.add(tls().start(keyStore));
 		DefaultRedlock redlock = this.opened.add(TestClients.builder()
 			.nodes(List.of(node(server, null, null, TestConnections.trustBundle(keyStore))))
-			.commandTimeout(Duration.ofSeconds(5))
 			.assemble());
 		LockHandle lock = redlock.acquire("a", Duration.ofSeconds(30));
 		assertThat(lock.release()).isTrue();
@@ -105,10 +100,8 @@ class SecuredNodeIT {
 		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
 		RedisServer server = this.opened.add(tls().start(keyStore));
 		SslBundle ssl = TestConnections.trustBundle(keyStore);
-		DefaultRedlock redlock = this.opened.add(TestClients.builder()
-			.nodes(List.of(node(server, null, null, ssl)))
-			.commandTimeout(Duration.ofSeconds(5))
-			.assemble());
+		DefaultRedlock redlock = this.opened
+			.add(TestClients.builder().nodes(List.of(node(server, null, null, ssl))).assemble());
 		try (Jedis jedis = TlsServers.connect(server.port(), ssl.createSslContext())) {
 			redlock.acquire("a", Duration.ofSeconds(30)).close();
 			assertThat(jedis.clientKill(new ClientKillParams().type(ClientType.NORMAL))).isPositive();
@@ -234,8 +227,7 @@ class SecuredNodeIT {
 		}
 		LockNode node = node(server, "locker", "secret", null);
 		assertThat(probe(node)).isInstanceOf(Vote.Granted.class);
-		DefaultRedlock redlock = this.opened
-			.add(TestClients.builder().nodes(List.of(node)).commandTimeout(Duration.ofSeconds(5)).assemble());
+		DefaultRedlock redlock = this.opened.add(TestClients.builder().nodes(List.of(node)).assemble());
 		LockHandle lock = redlock.acquire("a", Duration.ofSeconds(30));
 		lock.extend();
 		assertThat(lock.release()).isTrue();

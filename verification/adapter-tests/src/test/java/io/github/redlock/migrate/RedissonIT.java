@@ -179,10 +179,7 @@ class RedissonIT extends AbstractMigrationIT {
 	}
 
 	private static Redlock onConnectionOf(RedissonClient redisson) {
-		return Redlock.builder()
-			.node("redisson", new RedissonConnectionFactory(redisson))
-			.commandTimeout(Duration.ofSeconds(2))
-			.build();
+		return Redlock.builder().node("redisson", new RedissonConnectionFactory(redisson)).build();
 	}
 
 	private static boolean exportUninterrupted(Shop shop, Runnable work) {

@@ -120,8 +120,7 @@ final class LockedTransactions implements AutoCloseable {
 	}
 
 	private static SpringApplicationBuilder withLibrary() {
-		return new SpringApplicationBuilder(StartupTime.Application.class).properties("redlock.command-timeout=2s",
-				"redlock.wait-time=30s");
+		return new SpringApplicationBuilder(StartupTime.Application.class).properties("redlock.wait-time=30s");
 	}
 
 	private Accounts start(SpringApplicationBuilder builder) {

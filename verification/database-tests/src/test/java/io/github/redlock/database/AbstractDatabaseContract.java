@@ -89,8 +89,7 @@ abstract class AbstractDatabaseContract {
 	ConfigurableApplicationContext run(SpringApplicationBuilder application) {
 		return application.properties(this.database.properties())
 			.properties(this.redis.properties())
-			.properties("spring.main.banner-mode=off", "redlock.wait-time=30s", "redlock.command-timeout=5s",
-					"logging.level.root=warn")
+			.properties("spring.main.banner-mode=off", "redlock.wait-time=30s", "logging.level.root=warn")
 			.run();
 	}
 
@@ -118,11 +117,7 @@ abstract class AbstractDatabaseContract {
 
 	/** Create a second client, as another instance of the application has. */
 	Redlock newRival() {
-		return Redlock.builder()
-			.node("redis://127.0.0.1:" + this.redis.server(0).port())
-			.commandTimeout(Duration.ofSeconds(5))
-			.defaultOptions(WAIT)
-			.build();
+		return Redlock.builder().node("redis://127.0.0.1:" + this.redis.server(0).port()).defaultOptions(WAIT).build();
 	}
 
 	long sold() {

@@ -69,8 +69,7 @@ final class Instance implements AutoCloseable {
 					(context) -> ((GenericApplicationContext) context).registerBean(DataSource.class, () -> this.pool))
 			.properties(redis.properties())
 			.properties("spring.main.banner-mode=off", "logging.level.root=off", "spring.jpa.hibernate.ddl-auto=none",
-					"redlock.wait-time=0", "redlock.ttl=10m", "redlock.command-timeout=30s",
-					"redlock.fencing.jdbc.initialize-schema=always",
+					"redlock.wait-time=0", "redlock.ttl=10m", "redlock.fencing.jdbc.initialize-schema=always",
 					"redlock.fencing.jdbc.enabled=" + !setup.has(Setup.Option.NO_TABLE))
 			.run();
 		this.redlock = this.context.getBean(Redlock.class);
