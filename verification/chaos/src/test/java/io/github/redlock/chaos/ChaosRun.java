@@ -292,7 +292,7 @@ final class ChaosRun implements AutoCloseable {
 		List<String> command = Jvm.command(ChaosApplication.class, "-Xmx128m", "-XX:TieredStopAtLevel=1",
 				"-XX:+UseSerialGC", "-Dtest.log.level=INFO");
 		command.addAll(List.of(name, history.toString(), Long.toString(this.random.nextLong()),
-				"redlock.client-type=" + driver, "redlock.command-timeout=" + HistoryChecker.COMMAND_TIMEOUT,
+				"redlock.client-type=" + driver,
 				"redlock.nodes=" + this.proxies.stream()
 					.map((proxy) -> "127.0.0.1:" + proxy.port())
 					.collect(Collectors.joining(","))));

@@ -32,11 +32,14 @@ final class HistoryChecker {
 	 */
 	static final int REPLICATED_NODES = 3;
 
+	/** The default time after which the applications replace a silent connection. */
+	private static final Duration READ_TIMEOUT = Duration.ofMillis(1200);
+
 	/**
-	 * The command timeout of the applications. The timeout is longer than the default
-	 * because all processes share the CPUs and disk of one host.
+	 * The time within which a healthy node responds, although all processes share the
+	 * CPUs and disk of one host.
 	 */
-	static final Duration COMMAND_TIMEOUT = Duration.ofMillis(500);
+	private static final Duration RESPONSE_TIME = Duration.ofMillis(500);
 
 	/**
 	 * The time that a client needs to detect that a node has recovered. This time covers
@@ -45,16 +48,16 @@ final class HistoryChecker {
 	static final Duration RECOVERY = Duration.ofSeconds(4);
 
 	/** The maximum duration of an attempt: connecting, the handshake and one command. */
-	private static final long ATTEMPT_NANOS = COMMAND_TIMEOUT.plusSeconds(2).toNanos();
+	private static final long ATTEMPT_NANOS = RESPONSE_TIME.plusSeconds(2).toNanos();
 
 	/**
 	 * The time within which a call must end after a node with a replica has fallen
-	 * silent. A connection that waits for the replica is replaced after two command
-	 * timeouts and the replica timeout, and the handshake of the new connection fails
-	 * after the connect timeout. One more command timeout remains for a retry on the
-	 * other nodes, for example with another permit index.
+	 * silent. A connection that waits for the replica is replaced after the read timeout
+	 * and the replica timeout, and the handshake of the new connection fails after the
+	 * connect timeout. One more response time remains for a retry on the other nodes, for
+	 * example with another permit index.
 	 */
-	private static final long SILENCE_NANOS = COMMAND_TIMEOUT.multipliedBy(3).plusSeconds(2).toNanos();
+	private static final long SILENCE_NANOS = READ_TIMEOUT.plus(RESPONSE_TIME).plusSeconds(2).toNanos();
 
 	/** The maximum time that the nodes need to add a new caller to their wait queues. */
 	private static final long ENQUEUE_NANOS = Duration.ofMillis(250).toNanos();
@@ -67,10 +70,10 @@ final class HistoryChecker {
 
 	/**
 	 * The longest time that a lock may stay free while a caller waits. The limit is the
-	 * sum of the lifetime of a wait queue entry, one poll interval, and one command
-	 * timeout.
+	 * sum of the lifetime of a wait queue entry, one poll interval, and one response
+	 * time.
 	 */
-	private static final long MAX_IDLE_NANOS = COMMAND_TIMEOUT.plusSeconds(1).toNanos();
+	private static final long MAX_IDLE_NANOS = RESPONSE_TIME.plusSeconds(1).toNanos();
 
 	/** Faults that must not make a node unavailable. */
 	private static final Set<String> HARMLESS = Set.of("DELAY", "FLUSH_SCRIPTS");
@@ -169,14 +172,14 @@ final class HistoryChecker {
 	 * needs the vote of a silent node. Only a node with a replica can withhold that vote
 	 * for longer than {@link #ATTEMPT_NANOS}, and only at the start of its silence. The
 	 * silence is no excuse if it was too short for a connection to be replaced, or if the
-	 * call was already more than one command timeout overdue when it began.
+	 * call was already more than one response time overdue when it began.
 	 */
 	private boolean endedInTime(String process, long overrun, long end) {
 		return overrun <= ATTEMPT_NANOS || all(Type.NODE_FAULT).stream()
 			.filter((fault) -> SILENT.contains(fault.text()) && hasReplica(fault.source()))
-			.filter((fault) -> fault.number() - fault.time() >= COMMAND_TIMEOUT.multipliedBy(2).toNanos())
+			.filter((fault) -> fault.number() - fault.time() >= READ_TIMEOUT.toNanos())
 			.mapToLong((fault) -> runningTime(process, fault.time(), end))
-			.anyMatch((silence) -> silence <= SILENCE_NANOS && overrun - silence <= COMMAND_TIMEOUT.toNanos());
+			.anyMatch((silence) -> silence <= SILENCE_NANOS && overrun - silence <= RESPONSE_TIME.toNanos());
 	}
 
 	/** Return the name under which a history records the node with the given index. */

@@ -131,8 +131,8 @@ class HistoryCheckerTests {
 			# The silence is short.
 			blocked call, 0 45s, 0 40900ms
 			# The client has had the time to give up on the node.
-			blocked call, 42948ms, 43501ms
-			blocked release, 42650ms, 43501ms
+			blocked call, 42948ms, 43701ms
+			blocked release, 42650ms, 43701ms
 			blocked call, 40000ms, 39000ms
 			# The call was overdue before the node fell silent.
 			blocked call, 40000ms, 41000ms
