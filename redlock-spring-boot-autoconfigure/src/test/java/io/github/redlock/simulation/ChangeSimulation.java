@@ -21,6 +21,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.NodeConflictPolicy;
 import io.github.redlock.event.NodeListConflictEvent;
 import io.github.redlock.internal.core.node.MembershipStore;
+import io.github.redlock.internal.core.quorum.CommandTimeout;
 
 /**
  * Simulates rolling updates of the node list while processes acquire locks and network
@@ -42,7 +43,7 @@ final class ChangeSimulation {
 
 	private static final Duration LATENCY = Duration.ofMillis(5);
 
-	private static final Duration COMMAND_TIMEOUT = Duration.ofMillis(200);
+	private static final Duration READ_TIMEOUT = CommandTimeout.of(null, 3).readTimeout();
 
 	private static final int ONCE = -1;
 
@@ -96,8 +97,8 @@ final class ChangeSimulation {
 			smallest = Math.min(smallest, list.length);
 		}
 		Scenario scenario = new Scenario(seed, smallest, 3, List.of("a", "b", "c"), List.of(TTL),
-				EnumSet.of(Fault.PARTITION, Fault.KILL), LATENCY, COMMAND_TIMEOUT, Duration.ofMillis(1), 0, new int[7],
-				0, 0, Duration.ZERO, 0);
+				EnumSet.of(Fault.PARTITION, Fault.KILL), LATENCY, null, Duration.ofMillis(1), 0, new int[7], 0, 0,
+				Duration.ZERO, 0);
 		for (int i = 0; i < 5; i++) {
 			this.servers.add(new SimulatedServer(this.world, "node" + i, Scenario.random(seed, "server", i), 1));
 		}
@@ -269,7 +270,7 @@ final class ChangeSimulation {
 			if (event instanceof NodeListConflictEvent conflict) {
 				this.world.fail("false alarm: " + conflict.description());
 			}
-		}).onConflictingNodes(NodeConflictPolicy.FAIL).commandTimeout(COMMAND_TIMEOUT).assemble());
+		}).onConflictingNodes(NodeConflictPolicy.FAIL).assemble());
 		return process;
 	}
 
@@ -310,7 +311,7 @@ final class ChangeSimulation {
 	private static final class Member extends Link implements MembershipStore {
 
 		private Member(World world, Oracle oracle, SimulatedProcess process, SimulatedServer server, Random random) {
-			super(world, oracle, process, server, random, LATENCY.toNanos(), COMMAND_TIMEOUT.multipliedBy(2), 0, 0);
+			super(world, oracle, process, server, random, LATENCY.toNanos(), READ_TIMEOUT, 0, 0);
 		}
 
 		@Override

@@ -18,6 +18,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.internal.core.node.LockRequest;
+import io.github.redlock.internal.core.quorum.CommandTimeout;
 import io.github.redlock.internal.redis.ImmediateLockNode;
 import io.github.redlock.simulation.Oracle.Holder;
 import io.github.redlock.support.Permits;
@@ -66,7 +67,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 
 		private static final Duration TTL = Duration.ofSeconds(10);
 
-		private static final Duration COMMAND_TIMEOUT = Duration.ofMillis(200);
+		private static final Duration READ_TIMEOUT = CommandTimeout.of(null, 3).readTimeout();
 
 		private static final long LATENCY = ms(2);
 
@@ -121,8 +122,8 @@ public final class ContentionSimulation implements LongFunction<String> {
 			this.seed = seed;
 			this.random = Scenario.random(seed, "contention", 0);
 			Scenario scenario = new Scenario(seed, 3 + 2 * this.random.nextInt(2), 0, List.of(RESOURCE), List.of(TTL),
-					EnumSet.of(Fault.KILL), Duration.ofNanos(LATENCY), COMMAND_TIMEOUT, Duration.ZERO, 0, new int[0], 0,
-					0, Duration.ZERO, 0);
+					EnumSet.of(Fault.KILL), Duration.ofNanos(LATENCY), null, Duration.ZERO, 0, new int[0], 0, 0,
+					Duration.ZERO, 0);
 			for (int i = 0; i < scenario.nodes(); i++) {
 				this.servers.add(new SimulatedServer(this.world, "node" + i, Scenario.random(seed, "server", i), 1));
 			}
@@ -260,9 +261,9 @@ public final class ContentionSimulation implements LongFunction<String> {
 				process.links()
 					.add(new Link(this.world, this.oracle, process, server,
 							Scenario.random(this.seed, "link " + server, number), 1 + this.random.nextLong(LATENCY),
-							COMMAND_TIMEOUT.multipliedBy(2), 0, 0));
+							READ_TIMEOUT, 0, 0));
 			}
-			process.setRedlock(process.builder(this.oracle).commandTimeout(COMMAND_TIMEOUT).assemble());
+			process.setRedlock(process.builder(this.oracle).assemble());
 			return process;
 		}
 

@@ -54,6 +54,9 @@ public final class DowngradeSimulation implements LongFunction<String> {
 
 		private static final Duration TTL = Duration.ofSeconds(1);
 
+		/**
+		 * Lets brief faults cause timeouts. Every fifth seed uses the default instead.
+		 */
 		private static final Duration COMMAND_TIMEOUT = Duration.ofMillis(100);
 
 		private static final Duration LATENCY = Duration.ofMillis(10);
@@ -85,8 +88,8 @@ public final class DowngradeSimulation implements LongFunction<String> {
 			this.random = Scenario.random(seed, "transfer", 0);
 			this.faultFree = seed % 3 == 0;
 			Scenario scenario = new Scenario(seed, List.of(1, 3, 3, 3, 4, 5).get(this.random.nextInt(6)), 3,
-					List.of(RESOURCE), List.of(TTL), EnumSet.of(Fault.KILL), LATENCY, COMMAND_TIMEOUT, Duration.ZERO, 0,
-					new int[0], 0, 0, Duration.ZERO, 0);
+					List.of(RESOURCE), List.of(TTL), EnumSet.of(Fault.KILL), LATENCY,
+					(seed % 5 == 2) ? null : COMMAND_TIMEOUT, Duration.ZERO, 0, new int[0], 0, 0, Duration.ZERO, 0);
 			for (int i = 0; i < scenario.nodes(); i++) {
 				this.servers
 					.add(new SimulatedServer(this.world, "node" + i, Scenario.random(seed, "server", i), rate()));
@@ -101,9 +104,9 @@ public final class DowngradeSimulation implements LongFunction<String> {
 				for (SimulatedServer server : this.servers) {
 					process.links()
 						.add(new Link(this.world, oracle, process, server, Scenario.random(seed, "link " + server, i),
-								LATENCY.toNanos(), COMMAND_TIMEOUT.multipliedBy(2), 0.3, 0.5));
+								LATENCY.toNanos(), scenario.timeouts().readTimeout(), 0.3, 0.5));
 				}
-				process.setRedlock(process.builder(oracle).commandTimeout(COMMAND_TIMEOUT).assemble());
+				process.setRedlock(scenario.assemble(process.builder(oracle)));
 				this.processes.add(process);
 			}
 			this.world.afterStep(this::check);

@@ -52,6 +52,9 @@ public final class RestartSimulation implements LongFunction<String> {
 
 		private static final Duration TTL = Duration.ofSeconds(9);
 
+		/**
+		 * Lets brief faults cause timeouts. Every fifth seed uses the default instead.
+		 */
 		private static final Duration TIMEOUT = Duration.ofMillis(100);
 
 		private static final Duration LATENCY = Duration.ofMillis(10);
@@ -76,7 +79,7 @@ public final class RestartSimulation implements LongFunction<String> {
 			this.random = Scenario.random(seed, "restart", 0);
 			this.forces = seed % 2 == 1;
 			Scenario scenario = new Scenario(seed, 3, 2, List.of(RESOURCE), List.of(TTL), EnumSet.of(Fault.KILL),
-					LATENCY, TIMEOUT, Duration.ZERO, 0, new int[0], 0, 0, Duration.ZERO, 0);
+					LATENCY, (seed % 5 == 2) ? null : TIMEOUT, Duration.ZERO, 0, new int[0], 0, 0, Duration.ZERO, 0);
 			for (int i = 0; i < scenario.nodes(); i++) {
 				this.servers.add(new SimulatedServer(this.world, "node" + i, Scenario.random(seed, "server", i), 1));
 			}
@@ -90,9 +93,9 @@ public final class RestartSimulation implements LongFunction<String> {
 				for (SimulatedServer server : this.servers) {
 					process.links()
 						.add(new Link(this.world, oracle, process, server, Scenario.random(seed, "link " + server, i),
-								LATENCY.toNanos(), TIMEOUT.multipliedBy(2), 0.3, 0));
+								LATENCY.toNanos(), scenario.timeouts().readTimeout(), 0.3, 0));
 				}
-				process.setRedlock(process.builder(oracle).commandTimeout(TIMEOUT).assemble());
+				process.setRedlock(scenario.assemble(process.builder(oracle)));
 				this.processes.add(process);
 			}
 		}

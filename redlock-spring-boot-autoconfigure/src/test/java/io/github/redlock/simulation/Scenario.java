@@ -14,6 +14,10 @@ import java.util.function.BiFunction;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 
+import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
+import io.github.redlock.internal.core.quorum.CommandTimeout;
+
 /**
  * The parameters of a run, all derived from the seed.
  *
@@ -24,7 +28,8 @@ import java.util.stream.IntStream;
  * @param ttls the TTLs to choose from
  * @param faults the faults to inject
  * @param latency the maximum latency of a message without faults
- * @param commandTimeout the command timeout
+ * @param commandTimeout the command timeout, or {@code null} for the default. Most
+ * scenarios use a short one, so that their brief faults cause timeouts
  * @param threadDelay the maximum time that a task waits for a thread
  * @param actions the number of API calls and faults
  * @param useWeights the relative frequency of each kind of API call
@@ -50,12 +55,35 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 	/** The first seed whose scenario includes read locks and permits. */
 	static final long FIRST_SHARED = 1_000_000_000;
 
+	/**
+	 * The first seed whose scenario has the default timeouts. Add {@link #FIRST_SHARED}
+	 * to include read locks and permits.
+	 */
+	static final long FIRST_WITH_DEFAULT_TIMEOUTS = 500_000_000;
+
 	/** The size of the semaphores. */
 	static final int PERMITS = 2;
 
 	static Scenario of(long seed) {
 		Random random = random(seed, "scenario", 0);
-		return Kind.choose(random).factory.apply(seed, random);
+		Scenario scenario = Kind.choose(random).factory.apply(seed, random);
+		return (seed % FIRST_SHARED >= FIRST_WITH_DEFAULT_TIMEOUTS) ? scenario.withDefaultTimeouts() : scenario;
+	}
+
+	private Scenario withDefaultTimeouts() {
+		return new Scenario(this.seed, this.nodes, this.processes, this.resources, this.ttls, this.faults, this.latency,
+				null, this.threadDelay, this.actions, this.useWeights, this.useShare, this.shortHoldShare,
+				this.shortHold, this.pauseChance);
+	}
+
+	/** Return the timeouts that the clients derive from this scenario. */
+	CommandTimeout timeouts() {
+		return CommandTimeout.of(this.commandTimeout, this.nodes);
+	}
+
+	/** Create a client with the command timeout of this scenario. */
+	DefaultRedlock assemble(DefaultRedlockBuilder builder) {
+		return ((this.commandTimeout != null) ? builder.commandTimeout(this.commandTimeout) : builder).assemble();
 	}
 
 	/** Return a predicate that matches the seeds whose scenario has the given fault. */
@@ -267,7 +295,7 @@ record Scenario(long seed, int nodes, int processes, List<String> resources, Lis
 	public String toString() {
 		return "seed " + this.seed + ": " + this.nodes + " nodes, " + this.processes + " processes, resources "
 				+ this.resources + ", ttls " + this.ttls + ", latency " + this.latency + ", command timeout "
-				+ this.commandTimeout + ", faults " + this.faults;
+				+ timeouts() + ", faults " + this.faults;
 	}
 
 	/**

@@ -172,13 +172,10 @@ final class Simulation {
 			process.links()
 				.add(new Link(this.world, this.oracle, process, this.servers.get(i),
 						Scenario.random(this.scenario.seed(), "link" + i, number), this.scenario.latency().toNanos(),
-						this.scenario.commandTimeout().multipliedBy(2), duplicates, lateness));
+						this.scenario.timeouts().readTimeout(), duplicates, lateness));
 		}
 		process.links().forEach((link) -> link.withoutPersistence = this.scenario.has(Fault.DATA_LOSS));
-		process.setRedlock(process.builder(this.oracle)
-			.commandTimeout(this.scenario.commandTimeout())
-			.ttl(this.scenario.ttls().get(0))
-			.assemble());
+		process.setRedlock(this.scenario.assemble(process.builder(this.oracle).ttl(this.scenario.ttls().get(0))));
 		this.allProcesses.add(process);
 		return process;
 	}
@@ -259,7 +256,7 @@ final class Simulation {
 			Duration delay = Duration.ofMillis(random.nextInt(80));
 			Duration jitter = Duration.ofMillis(random.nextInt(60));
 			LockOptions.Builder options = LockOptions.builder().retryDelay(delay).retryJitter(jitter);
-			Duration round = scenario.commandTimeout().multipliedBy(ROUNDS_PER_ATTEMPT);
+			Duration round = scenario.timeouts().limit().multipliedBy(ROUNDS_PER_ATTEMPT);
 			int waitKind = random.nextInt(16);
 			if (waitKind == 15) {
 				options.retryCount(-1);
@@ -304,7 +301,7 @@ final class Simulation {
 	private Call releasing(SimulatedProcess process) {
 		// The command timeout starts when the preceding requests have been answered,
 		// which can take as long as the read timeout of two command timeouts.
-		return this.oracle.waiting(process, "release", this.scenario.commandTimeout().multipliedBy(33).dividedBy(10));
+		return this.oracle.waiting(process, "release", this.scenario.timeouts().limit().multipliedBy(33).dividedBy(10));
 	}
 
 	private void acquireAsync(SimulatedProcess process, CallSpec spec) {
@@ -473,7 +470,7 @@ final class Simulation {
 		String item = spec.resources.get(0);
 		LockedShop shop = shop(process);
 		Call call = waiting(process, "annotated method",
-				Duration.ofMillis(900).plus(this.scenario.commandTimeout().multipliedBy(ROUNDS_PER_ATTEMPT)));
+				Duration.ofMillis(900).plus(this.scenario.timeouts().limit().multipliedBy(ROUNDS_PER_ATTEMPT)));
 		try {
 			shop.sell(item, () -> {
 				this.oracle.waited(call);
@@ -725,7 +722,7 @@ final class Simulation {
 			return;
 		}
 		LockOptions options = LockOptions.builder().ttl(Scenario.LONGEST_TTL).autoExtend(false).build();
-		Duration timeout = this.scenario.commandTimeout();
+		Duration timeout = this.scenario.timeouts().limit();
 		Duration bound = timeout.multipliedBy(3).dividedBy(2).plus(this.scenario.threadDelay().multipliedBy(5));
 		CompletableFuture<LockHandle> acquired = process.redlock().acquireAsync(this.scenario.resources(), options);
 		advance(Duration.ofSeconds(3));
@@ -748,7 +745,7 @@ final class Simulation {
 		}
 		LockOptions options = LockOptions.builder().waitTime(Duration.ofMillis(500)).build();
 		Call call = waiting(process, "acquire",
-				Duration.ofMillis(500).plus(this.scenario.commandTimeout().multipliedBy(2)));
+				Duration.ofMillis(500).plus(this.scenario.timeouts().limit().multipliedBy(2)));
 		CompletableFuture<LockHandle> future = process.redlock()
 			.acquireAsync(this.scenario.resources(), options.withTtl(Duration.ofSeconds(30)));
 		LockNotAcquiredException.Reason[] reason = new LockNotAcquiredException.Reason[1];

@@ -81,6 +81,17 @@ class SimulationTests {
 	}
 
 	@Test
+	@Tag("long")
+	@DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
+	@DisabledIfSystemProperty(named = "simulation.steps", matches = ".+")
+	void invariantsHoldWithDefaultTimeoutsForManySeeds() {
+		LongStream.range(0, SEEDS / 5)
+			.map((i) -> Scenario.FIRST_WITH_DEFAULT_TIMEOUTS + i + ((i % 3 == 0) ? Scenario.FIRST_SHARED : 0))
+			.parallel()
+			.forEach((seed) -> run(seed, new Statistics()));
+	}
+
+	@Test
 	void sameSeedProducesSameTrace() {
 		LongStream.iterate(0, (seed) -> seed + 1)
 			.filter(Scenario.Kind.MIXED)
