@@ -33,7 +33,8 @@ import io.github.redlock.internal.client.DefaultRedlockBuilder;
  */
 public final class FakeCluster {
 
-	public static final Duration COMMAND_TIMEOUT = Duration.ofMillis(200);
+	/** The default time after which a request to a frozen node fails. */
+	public static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(2);
 
 	private final VirtualTime time = new VirtualTime();
 
@@ -71,8 +72,7 @@ public final class FakeCluster {
 			.nodes(this.nodes)
 			.time(this.time)
 
-			.random(new Random(this.nextSeed++))
-			.commandTimeout(COMMAND_TIMEOUT);
+			.random(new Random(this.nextSeed++));
 		customizer.accept(builder);
 		DefaultRedlock redlock = builder.assemble();
 		this.time.advance(Duration.ZERO);

@@ -120,7 +120,7 @@ class ActiveLocksTests {
 
 		@Override
 		public Cancellable schedule(long delayNanos, Runnable task) {
-			if (delayNanos < Duration.ofSeconds(3).toNanos()) {
+			if (!(task instanceof Renewal)) {
 				return this.time.schedule(delayNanos, task);
 			}
 			this.time.pause(TTL);

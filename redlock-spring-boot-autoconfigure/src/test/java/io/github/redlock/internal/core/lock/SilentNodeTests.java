@@ -11,9 +11,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
-import io.github.redlock.support.TestClients;
 import io.github.redlock.support.VirtualTime;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,12 +29,7 @@ class SilentNodeTests {
 
 	private final FakeLockNode silent = this.cluster.node(2);
 
-	private final Redlock redlock = TestClients.builder().nodes(this.cluster.nodes()).time(this.time).assemble();
-
-	@BeforeEach
-	void connect() {
-		this.time.advance(Duration.ZERO);
-	}
+	private final Redlock redlock = this.cluster.client();
 
 	@Test
 	void hungNodeDoesNotDelayFreeLock() {

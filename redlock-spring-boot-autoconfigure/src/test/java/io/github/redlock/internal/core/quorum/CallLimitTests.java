@@ -30,8 +30,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests for calls that wait behind the backlog of a node that answers slowly. */
 class CallLimitTests {
 
-	/** Five times the longest timeout of a {@link FakeLockNode}. */
-	private static final Duration LIMIT = Duration.ofMillis(2500);
+	/** Five times the default command timeout. */
+	private static final Duration LIMIT = Duration.ofSeconds(10);
 
 	private final FakeCluster cluster = new FakeCluster(1);
 
@@ -53,7 +53,7 @@ class CallLimitTests {
 	@ParameterizedTest
 	@ValueSource(longs = { 0, 3000 })
 	void acquisitionEndsAtItsWaitTimePlusTheLimit(long waitMillis) {
-		fillBacklog(60);
+		fillBacklog(100);
 		Duration waitTime = Duration.ofMillis(waitMillis);
 		CompletableFuture<?> call = this.redlock.tryAcquireAsync(List.of("a"),
 				LockOptions.builder().waitTime(waitTime).build());
@@ -70,7 +70,7 @@ class CallLimitTests {
 
 	@Test
 	void backlogWithinTheLimitFailsNoCall() {
-		fillBacklog(10);
+		fillBacklog(40);
 		CompletableFuture<Optional<LockHandle>> call = this.redlock.tryAcquireAsync(List.of("a"),
 				LockOptions.defaults());
 		this.cluster.time().advance(LIMIT);
@@ -80,7 +80,7 @@ class CallLimitTests {
 	@Test
 	void releaseEndsAtTheLimitAndStillReachesTheNode() {
 		LockHandle lock = this.redlock.acquire("a");
-		fillBacklog(60);
+		fillBacklog(100);
 		CompletableFuture<?> release = lock.releaseAsync();
 		this.cluster.time().advance(LIMIT);
 		assertThat(release).isDone();

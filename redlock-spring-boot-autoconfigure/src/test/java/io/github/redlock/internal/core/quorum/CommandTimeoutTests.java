@@ -7,17 +7,14 @@ package io.github.redlock.internal.core.quorum;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
 import io.github.redlock.support.LogCapture;
-import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,19 +30,6 @@ class CommandTimeoutTests {
 
 	private static final Duration STALL = Duration.ofMillis(1500);
 
-	private static DefaultRedlock client(FakeCluster cluster, Consumer<DefaultRedlockBuilder> customizer) {
-		DefaultRedlockBuilder builder = TestClients.builder().nodes(cluster.nodes()).time(cluster.time());
-		customizer.accept(builder);
-		DefaultRedlock redlock = builder.assemble();
-		cluster.time().advance(Duration.ZERO);
-		return redlock;
-	}
-
-	private static DefaultRedlock client(FakeCluster cluster) {
-		return client(cluster, (builder) -> {
-		});
-	}
-
 	private static void stall(FakeCluster cluster) {
 		cluster.nodes().forEach((node) -> cluster.time().schedule(STALL.toNanos(), node.freeze()::thaw));
 	}
@@ -54,7 +38,7 @@ class CommandTimeoutTests {
 	@ValueSource(ints = { 1, 2, 3, 5 })
 	void delayOfAllResponsesFailsNoAttempt(int nodes) {
 		FakeCluster cluster = new FakeCluster(nodes);
-		DefaultRedlock redlock = client(cluster);
+		DefaultRedlock redlock = cluster.client();
 		stall(cluster);
 		assertThat(redlock.tryAcquire("a")).isPresent();
 	}
@@ -69,10 +53,8 @@ class CommandTimeoutTests {
 	@CsvSource({ "1, , 2000", "2, , 2000", "3, , 2000", "1, 200, 200", "3, 700, 700" })
 	void silentNodesFailAttemptAfterTimeout(int nodes, Long configured, long expected) {
 		FakeCluster cluster = new FakeCluster(nodes);
-		DefaultRedlock redlock = client(cluster,
-				(builder) -> Optional.ofNullable(configured)
-					.map(Duration::ofMillis)
-					.ifPresent(builder::commandTimeout));
+		DefaultRedlock redlock = cluster.client((
+				builder) -> Optional.ofNullable(configured).map(Duration::ofMillis).ifPresent(builder::commandTimeout));
 		cluster.nodes().forEach(FakeLockNode::freeze);
 		assertThatExceptionOfType(NoQuorumException.class).isThrownBy(() -> redlock.tryAcquire("a"));
 		assertThat(cluster.time().elapsed()).hasMillis(expected);
@@ -81,7 +63,7 @@ class CommandTimeoutTests {
 	@Test
 	void grantThatArrivesAfterItsTtlDoesNotCount() {
 		FakeCluster cluster = new FakeCluster(1);
-		DefaultRedlock redlock = client(cluster);
+		DefaultRedlock redlock = cluster.client();
 		stall(cluster);
 		LockOptions options = LockOptions.builder().ttl(Duration.ofSeconds(1)).waitTime(Duration.ZERO).build();
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", options));
@@ -92,7 +74,7 @@ class CommandTimeoutTests {
 	@Test
 	void stallDoesNotLengthenTheGracePeriodOfSplitVote() {
 		FakeCluster cluster = new FakeCluster(2);
-		DefaultRedlock redlock = client(cluster);
+		DefaultRedlock redlock = cluster.client();
 		cluster.node(0).hold("a", "other", Duration.ofMinutes(1));
 		stall(cluster);
 		assertThat(redlock.tryAcquire("a")).isEmpty();
@@ -102,7 +84,7 @@ class CommandTimeoutTests {
 	@Test
 	void splitVoteIsRetriedWhileSlowNodeAnswersEarlierRequests() {
 		FakeCluster cluster = new FakeCluster(3);
-		DefaultRedlock redlock = client(cluster);
+		DefaultRedlock redlock = cluster.client();
 		cluster.node(2).latency(Duration.ofMillis(300), Duration.ofMillis(300));
 		for (int i = 0; i < 10; i++) {
 			redlock.acquire("other").close();
@@ -115,7 +97,7 @@ class CommandTimeoutTests {
 
 	@Test
 	void longerDefaultDoesNotWarnAboutMoreTtls() {
-		DefaultRedlock redlock = client(new FakeCluster(1));
+		DefaultRedlock redlock = new FakeCluster(1).client();
 		assertThat(LogCapture.during(() -> redlock.acquire("a", Duration.ofMillis(600)))).isEmpty();
 		assertThat(LogCapture.during(() -> redlock.acquire("b", Duration.ofMillis(599)))).hasSize(1);
 	}

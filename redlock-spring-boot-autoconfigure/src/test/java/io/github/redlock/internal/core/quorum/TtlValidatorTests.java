@@ -53,7 +53,7 @@ class TtlValidatorTests {
 	@Test
 	void warnsOncePerShortTtl() {
 		DefaultRedlock redlock = this.cluster.client();
-		redlock.validate(LockOptions.defaults().withTtl(FakeCluster.COMMAND_TIMEOUT.multipliedBy(3)));
+		redlock.validate(LockOptions.defaults().withTtl(Duration.ofMillis(600)));
 		assertThat(loggedTtlMillis()).isEmpty();
 		for (int i = 0; i < 2; i++) {
 			redlock.validate(LockOptions.defaults().withTtl(Duration.ofMillis(599)));
