@@ -30,7 +30,7 @@ trap 'kill $server' EXIT
 
 # run <application command>...
 run() {
-	"$@" --redlock.nodes=127.0.0.1:$port --redlock.wait-time=10s > target/application.log 2>&1 || true
+	"$@" --redlock.nodes=127.0.0.1:$port > target/application.log 2>&1 || true
 	grep -F "Locked [order:42] with version $version" target/application.log || {
 		cat target/application.log
 		return 1

@@ -98,8 +98,7 @@ class MutualExclusionIT {
 	private ConfigurableApplicationContext application() {
 		SpringApplication application = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
 			.properties(this.servers.properties())
-			.properties("redlock.retry.delay=3ms", "redlock.retry.jitter=3ms", "spring.main.banner-mode=off",
-					"spring.jmx.enabled=false")
+			.properties("spring.main.banner-mode=off", "spring.jmx.enabled=false")
 			.build();
 		return application.run();
 	}

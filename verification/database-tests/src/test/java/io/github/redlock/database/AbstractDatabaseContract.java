@@ -89,6 +89,7 @@ abstract class AbstractDatabaseContract {
 	ConfigurableApplicationContext run(SpringApplicationBuilder application) {
 		return application.properties(this.database.properties())
 			.properties(this.redis.properties())
+			// The tests keep a lock until they have seen its rival wait.
 			.properties("spring.main.banner-mode=off", "redlock.wait-time=30s", "logging.level.root=warn")
 			.run();
 	}

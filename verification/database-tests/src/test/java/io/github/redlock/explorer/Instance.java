@@ -68,6 +68,7 @@ final class Instance implements AutoCloseable {
 			.initializers(
 					(context) -> ((GenericApplicationContext) context).registerBean(DataSource.class, () -> this.pool))
 			.properties(redis.properties())
+			// Only the scenario may decide when a call waits, or when a lock is renewed.
 			.properties("spring.main.banner-mode=off", "logging.level.root=off", "spring.jpa.hibernate.ddl-auto=none",
 					"redlock.wait-time=0", "redlock.ttl=10m", "redlock.fencing.jdbc.initialize-schema=always",
 					"redlock.fencing.jdbc.enabled=" + !setup.has(Setup.Option.NO_TABLE))
