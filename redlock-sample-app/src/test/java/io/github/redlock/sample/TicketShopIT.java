@@ -6,8 +6,8 @@
 package io.github.redlock.sample;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -183,13 +183,14 @@ class TicketShopIT {
 
 	/**
 	 * Relies on the fact that, on Linux, a server that listens on all interfaces also
-	 * accepts connections to 127.0.0.2.
+	 * accepts connections to 127.0.0.2. A system without that address reports it as
+	 * unreachable instead of refusing the connection.
 	 */
 	@Test
 	@EnabledOnOs(OS.LINUX)
 	void listensOnlyOnLoopbackAddress() {
 		for (int port : List.of(uri(first, "/").getPort(), uri(second, "/").getPort(), databasePort)) {
-			assertThatExceptionOfType(ConnectException.class).isThrownBy(() -> new Socket("127.0.0.2", port).close());
+			assertThatExceptionOfType(SocketException.class).isThrownBy(() -> new Socket("127.0.0.2", port).close());
 		}
 	}
 
