@@ -38,7 +38,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Set to 0 for a single attempt.
  * @param failFastAfter Duration of an outage after which calls fail immediately instead
  * of using their wait time. By default, calls always use their wait time.
- * @param connectTimeout Timeout for connecting to a node.
+ * @param connectTimeout Time for which a server may stay silent while a connection is
+ * opened. Applies separately to the socket and to each response of the handshake.
  * @param commandTimeout Timeout for the response of a node. Should be much shorter than
  * the TTL. By default, 2s, but a set of three or more nodes gives up a connection on
  * which the server is silent after 1.2s.

@@ -109,6 +109,11 @@ public final class TcpProxy implements AutoCloseable {
 			.replaceAll("EVAL \"return {err = ARGV[1]}\" 0 \"" + error + "\"\r\n");
 	}
 
+	/** Silently drop each packet of a client that contains the given text. */
+	public void swallowRequests(String text) {
+		this.requests = (packet) -> packet.contains(text) ? "" : packet;
+	}
+
 	/** Close all current connections. */
 	public void cut() {
 		// Use a copy, or the loop could also reach a client's immediate reconnection.

@@ -34,8 +34,7 @@ final class Shops implements AutoCloseable {
 
 	private final List<AutoCloseable> opened = new ArrayList<>();
 
-	// On a busy machine, the first handshake of Lettuce can exceed the default timeout.
-	private final List<String> properties = new ArrayList<>(List.of("redlock.connect-timeout=5s", "server.port=0",
+	private final List<String> properties = new ArrayList<>(List.of("server.port=0",
 			"management.endpoint.health.show-details=always", "management.endpoints.web.exposure.include=*"));
 
 	private RedisServers servers;

@@ -70,9 +70,6 @@ class AnnouncedAddressNodeIT {
 		for (ClientType client : ClientType.values()) {
 			new ApplicationContextRunner()
 				.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, RedlockAutoConfiguration.class))
-				// On a busy machine, the first handshake of Lettuce can exceed the
-				// default.
-				.withPropertyValues("redlock.connect-timeout=5s")
 				.withPropertyValues("redlock.client-type=" + client,
 						"spring.ssl.bundle.pem.redis.truststore.certificate=file:" + trusted,
 						"redlock.nodes[0].ssl.bundle=redis", "redlock.nodes[0].cluster.nodes=localhost:" + seed.port())

@@ -81,8 +81,6 @@ class RotatedCredentialsIT {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
-		// On a busy machine, the first handshake of Lettuce can exceed the default.
-		.withPropertyValues("redlock.connect-timeout=5s")
 		.withBean(RedlockConnectionDetails.class, () -> () -> List.of(this.current.get()));
 
 	@TempDir

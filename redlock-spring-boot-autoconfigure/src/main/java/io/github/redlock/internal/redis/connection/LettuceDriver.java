@@ -12,9 +12,9 @@ import java.util.function.BiConsumer;
 
 import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
+import io.github.redlock.internal.redis.driver.DedicatedLettuceFactory;
 import io.github.redlock.internal.redis.driver.FactorySource;
 import io.lettuce.core.ClientOptions;
-import io.lettuce.core.ClientOptions.DisconnectedBehavior;
 import io.lettuce.core.SocketOptions;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.TimeoutOptions;
@@ -29,9 +29,8 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 /**
  * Creates Lettuce connection factories. This class is loaded only if Lettuce is in use.
  * <p>
- * Commands are rejected while a node is disconnected, because Lettuce would otherwise
- * send them after the caller has stopped waiting. Automatic reconnection is disabled,
- * because a restarted server must be checked before it is used again.
+ * Automatic reconnection is disabled, because a restarted server must be checked before
+ * it is used again.
  */
 public final class LettuceDriver implements NodeDriver {
 
@@ -68,18 +67,14 @@ public final class LettuceDriver implements NodeDriver {
 			builder.useSsl();
 		}
 		this.customizer.accept(node.name(), builder);
-		LettuceConnectionFactory factory = new LettuceConnectionFactory(node.servers(), builder.build());
-		factory.setShareNativeConnection(false);
 		// A factory for Sentinel or a Redis Cluster only supplies the settings.
-		if (node.topology() == NodeSettings.Topology.DIRECT) {
-			factory.afterPropertiesSet();
-		}
-		return FactorySource.dedicated(factory);
+		return FactorySource.dedicated((node.topology() == NodeSettings.Topology.DIRECT)
+				? DedicatedLettuceFactory.start(node.servers(), builder)
+				: new LettuceConnectionFactory(node.servers(), builder.build()));
 	}
 
 	private static ClientOptions options(NodeConnection node, Duration connectTimeout) {
 		ClientOptions.Builder options = ClientOptions.builder()
-			.disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
 			.autoReconnect(false)
 			.socketOptions(SocketOptions.builder().connectTimeout(connectTimeout).build())
 			// Disable Lettuce's command timeout, because Lettuce would mistake a pause of

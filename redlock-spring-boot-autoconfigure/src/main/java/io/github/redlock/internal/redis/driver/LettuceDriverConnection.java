@@ -180,10 +180,7 @@ final class LettuceDriverConnection extends SpringDataConnection {
 		if (configuration.isUseSsl()) {
 			builder.useSsl().verifyPeer(configuration.getVerifyMode());
 		}
-		LettuceConnectionFactory copy = new LettuceConnectionFactory(server, builder.build());
-		copy.setShareNativeConnection(false);
-		copy.afterPropertiesSet();
-		return copy;
+		return DedicatedLettuceFactory.start(server, builder);
 	}
 
 	/** Use the application's credentials for Sentinel if a connection leads to one. */
