@@ -247,7 +247,10 @@ public final class Membership implements ActiveLocks.KeyListener {
 		Map<MembershipStore, Reply> replies = new ConcurrentHashMap<>();
 		AtomicInteger pending = new AtomicInteger(this.stores.size());
 		Runnable finish = () -> finish(number, sentAt, Map.copyOf(replies));
-		this.nodes.time.schedule(this.periodNanos, finish);
+		// The first heartbeat waits for the connections, which a cold JVM opens slowly.
+		// If
+		// the startup ended before, the application's first locks would time out.
+		this.nodes.time.schedule(((number == 1) ? MAX_STARTUP_PERIODS : 1) * this.periodNanos, finish);
 		for (MembershipStore store : this.stores) {
 			write(store).thenAccept((texts) -> replies.put(store, Reply.parse(texts)))
 				.whenComplete((nothing, error) -> {

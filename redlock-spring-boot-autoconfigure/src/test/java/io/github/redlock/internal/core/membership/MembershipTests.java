@@ -21,6 +21,7 @@ import io.github.redlock.internal.core.node.MembershipStore;
 import io.github.redlock.internal.redis.ImmediateLockNode;
 import io.github.redlock.internal.redis.ScriptedRedis;
 import io.github.redlock.support.FakeCluster.Recorder;
+import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.TestClients;
 import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,8 @@ class MembershipTests {
 
 	private final Set<String> hungAddresses = new HashSet<>();
 
+	private CompletableFuture<?> connections = CompletableFuture.completedFuture(null);
+
 	@Test
 	void lockCallsDoNotWaitForStartupCheck() {
 		start("a1 a2 a3");
@@ -52,6 +55,25 @@ class MembershipTests {
 		assertThat(checking.tryAcquire("free")).isPresent();
 		assertThat(checking.startupConflict()).isNotDone();
 		assertThat(this.time.elapsed()).isZero();
+	}
+
+	@Test
+	void startupWaitsForConnectionsThatOpenSlowly() {
+		this.connections = new CompletableFuture<>();
+		DefaultRedlock cold = start("a1 a2 a3");
+		advanceSeconds(14);
+		assertThat(cold.startupConflict()).isNotDone();
+		this.connections.complete(null);
+		assertThat(LogCapture.during(() -> advanceSeconds(0))).isEmpty();
+		assertStarted(cold);
+	}
+
+	@Test
+	void startupEndsWithOneWarningIfConnectionsNeverOpen() {
+		this.connections = new CompletableFuture<>();
+		DefaultRedlock cold = start("a1 a2 a3");
+		assertThat(LogCapture.during(() -> advanceSeconds(15))).singleElement().asString().contains("could not verify");
+		assertStarted(cold);
 	}
 
 	@Test
@@ -198,7 +220,8 @@ class MembershipTests {
 		public CompletionStage<List<String>> exchange(String group, String instance, String record, Duration lifetime,
 				String marker) {
 			return MembershipTests.this.hungAddresses.contains(name()) ? new CompletableFuture<>()
-					: super.exchange(group, instance, record, lifetime, marker);
+					: MembershipTests.this.connections
+						.thenCompose((open) -> super.exchange(group, instance, record, lifetime, marker));
 		}
 
 	}
