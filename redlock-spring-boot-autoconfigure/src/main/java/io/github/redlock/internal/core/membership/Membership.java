@@ -328,7 +328,12 @@ public final class Membership implements ActiveLocks.KeyListener {
 	}
 
 	private void checkStartup(Optional<String> conflict, List<Peer> running) {
-		if (this.suspects.isEmpty() || !this.settings.failOnConflict()
+		if (this.suspects.isEmpty() && this.reached < this.nodes.quorum.size) {
+			// Finding no conflict proves nothing, but an outage must not stop the
+			// startup.
+			startUndecided();
+		}
+		else if (this.suspects.isEmpty() || !this.settings.failOnConflict()
 				|| running.stream().anyMatch((peer) -> peer.uses(this.addresses))) {
 			completeStartup();
 		}

@@ -76,6 +76,13 @@ class MembershipTests {
 		assertStarted(cold);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "x1 x2 x3,1", "a1 x2 x3,1", "a1 a2 x3,0", "a1 a2 a3,0" })
+	void startupWarnsThatListIsUnverifiedUnlessQuorumResponds(String addresses, int warnings) {
+		assertThat(LogCapture.during(() -> assertStarted(start(addresses)))).hasSize(warnings)
+			.allMatch((line) -> line.contains("could not verify"));
+	}
+
 	@Test
 	void repeatedRestartsDoNotAffectStartupCheck() {
 		start("a1 a2 a3");
@@ -172,6 +179,7 @@ class MembershipTests {
 	/**
 	 * Start an instance with the given space-separated node addresses. The digit in an
 	 * address selects the server, so {@code a1} and {@code b1} refer to the same server.
+	 * An address that begins with {@code x} refuses heartbeats.
 	 */
 	private DefaultRedlock start(String addresses) {
 		DefaultRedlock redlock = TestClients.builder()
@@ -219,6 +227,9 @@ class MembershipTests {
 		@Override
 		public CompletionStage<List<String>> exchange(String group, String instance, String record, Duration lifetime,
 				String marker) {
+			if (name().startsWith("x")) {
+				return CompletableFuture.failedFuture(new IllegalStateException("refused"));
+			}
 			return MembershipTests.this.hungAddresses.contains(name()) ? new CompletableFuture<>()
 					: MembershipTests.this.connections
 						.thenCompose((open) -> super.exchange(group, instance, record, lifetime, marker));
