@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -41,6 +42,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -98,10 +100,25 @@ class RuntimeMessagesIT {
 	void tlsMismatchIsNamed(String driver, @TempDir Path directory) throws Exception {
 		TlsServers tls = new TlsServers(directory);
 		run(driver, url().replace("redis:", "rediss:"), (redlock) -> assertMessage(NoQuorumException.class,
-				() -> redlock.acquire("a", ONCE), "the TLS handshake failed"));
+				() -> redlock.acquire("a", ONCE), "a port without TLS can also stay silent"));
 		run(driver, "redis://127.0.0.1:" + this.opened.add(tls.start(tls.certificateFor("ip:127.0.0.1"))).port(),
 				(redlock) -> assertMessage(NoQuorumException.class, () -> redlock.acquire("a", ONCE),
 						"if the server requires TLS, use rediss://"));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "jedis,redis", "jedis,rediss", "lettuce,redis", "lettuce,rediss" })
+	void silentServerIsNotBlamedOnCertificatesOrMissingTls(String driver, String scheme) {
+		this.server.freeze();
+		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
+			.withPropertyValues("redlock.client-type=" + driver,
+					"redlock.nodes[0].url=" + url().replace("redis:", scheme + ":"))
+			// The test waits for this timeout.
+			.withPropertyValues("redlock.connect-timeout=100ms")
+			.run((context) -> assertThatExceptionOfType(NoQuorumException.class)
+				.isThrownBy(() -> context.getBean(Redlock.class).acquire("a", ONCE))
+				.withMessageContaining("no response in time")
+				.withMessageNotContainingAny("certificate", "rediss://"));
 	}
 
 	@ParameterizedTest

@@ -45,7 +45,8 @@ public final class ConnectionFailure extends RedisConnectionFailureException {
 
 	/**
 	 * Describe a failed attempt to open a connection. A server with another TLS setting
-	 * accepts the socket, and then closes it or waits for more data.
+	 * accepts the socket, and then closes it or waits for more data. Silence has many
+	 * other causes, so a timeout mentions TLS only as a possibility.
 	 * @param tls whether the client uses TLS
 	 */
 	public static RuntimeException onOpening(RuntimeException error, boolean tls) {
@@ -56,13 +57,16 @@ public final class ConnectionFailure extends RedisConnectionFailureException {
 		if (Vote.Failed.isLinkageError(error) || !isHandshakeFailure(error)) {
 			return new ConnectionFailure(problem, error);
 		}
+		if (isTimeout(error)) {
+			return new ConnectionFailure(NO_RESPONSE + (tls ? "; a port without TLS can also stay silent" : ""), error);
+		}
 		if (tls) {
 			return new ConnectionFailure("the TLS handshake failed (" + problem
 					+ "); check that the server is running with TLS, and check the trusted and client certificates in ssl.bundle",
 					error);
 		}
-		return new ConnectionFailure(isTimeout(error) ? NO_RESPONSE : "the connection failed during the handshake ("
-				+ problem + "); if the server requires TLS, use rediss:// or ssl.enabled=true", error);
+		return new ConnectionFailure("the connection failed during the handshake (" + problem
+				+ "); if the server requires TLS, use rediss:// or ssl.enabled=true", error);
 	}
 
 	/**
