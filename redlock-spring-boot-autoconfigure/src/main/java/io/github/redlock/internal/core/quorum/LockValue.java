@@ -51,8 +51,9 @@ public final class LockValue {
 
 	/**
 	 * For each node, the reason why the node may have keys with this lock value, or
-	 * {@code null} if the node has no such keys. Access to the array is not synchronized,
-	 * because a stale entry causes at most a redundant release request.
+	 * {@code null} if the node has no such keys. Access to the array is not synchronized.
+	 * A request that sets keys happens before their release, so a stale entry causes at
+	 * most a redundant release request.
 	 */
 	final @Nullable Keys[] keys;
 

@@ -10,7 +10,6 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 import io.github.redlock.RedlockStatus.FailureReason;
@@ -28,11 +27,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps a node so that its failure neither delays callers nor loses releases.
  * {@link RequestTimeouts} fails overdue requests, {@link NodeHealth} decides whether the
- * node receives requests, and {@link PendingReleases} resends unconfirmed releases.
+ * node receives requests, {@link Backlog} limits them if the node is slow, and
+ * {@link PendingReleases} resends unconfirmed releases.
  * <p>
  * Thread-safe. A vote is delivered on the thread that receives the response or detects
- * the failure, and that thread never holds the monitor of one of these three helpers
- * during the delivery.
+ * the failure, and that thread never holds the monitor of one of these helpers during the
+ * delivery.
  */
 public final class ManagedNode {
 
@@ -49,7 +49,7 @@ public final class ManagedNode {
 
 	private final PendingReleases releases;
 
-	private final AtomicInteger pendingAttempts = new AtomicInteger();
+	private final Backlog backlog;
 
 	private final int index;
 
@@ -68,6 +68,7 @@ public final class ManagedNode {
 		this.index = index;
 		this.quorum = quorum;
 		this.time = time;
+		this.backlog = new Backlog(node.name(), time);
 		this.timeouts = new RequestTimeouts(node, time, timeout);
 		this.health = new NodeHealth(node.name(), time, events, quorum, this::probe);
 		this.releases = new PendingReleases(node.name(), index, time, this::sendDirectly, this.health::isActive);
@@ -91,6 +92,13 @@ public final class ManagedNode {
 				this.releases.add(round);
 			}
 			round.vote(this.index, this.health.unavailableVote(), this.time.nanoTime());
+			return;
+		}
+		if (this.backlog.isFull() && round.lockValue.keys[this.index] == null) {
+			// The node cannot have the keys, so an extension or a release would not find
+			// them.
+			Vote vote = SETTING.contains(round.command) ? this.backlog.skipLock() : Vote.Missing.INSTANCE;
+			round.vote(this.index, vote, this.time.nanoTime());
 			return;
 		}
 		if (SETTING.contains(round.command) && !round.isRelease() && round.lockValue.keys[this.index] == null) {
@@ -126,7 +134,7 @@ public final class ManagedNode {
 
 	/** Return the number of acquisition requests that await a response. */
 	public int pendingAttempts() {
-		return this.pendingAttempts.get();
+		return this.backlog.size();
 	}
 
 	private void dispatch(VotingRound round) {
@@ -137,7 +145,7 @@ public final class ManagedNode {
 		Call call = new Call(round);
 		this.timeouts.add(call);
 		if (round.command == LockCommand.ACQUIRE) {
-			this.pendingAttempts.incrementAndGet();
+			this.backlog.attemptSent();
 		}
 		sendToNode(message, call);
 	}
@@ -322,7 +330,7 @@ public final class ManagedNode {
 		@Override
 		void deliver(Vote vote) {
 			if (this.round.command == LockCommand.ACQUIRE) {
-				ManagedNode.this.pendingAttempts.decrementAndGet();
+				ManagedNode.this.backlog.attemptEnded();
 			}
 			try {
 				if (vote instanceof Vote.Failed failure) {

@@ -342,8 +342,8 @@ class ManagedNodeTests {
 	void dropsOldestPendingReleasesWhenLimitIsExceeded() {
 		for (int i = 0; i < PendingReleases.MAX_PENDING + 1000; i++) {
 			send(this.managedNode, LockCommand.ACQUIRE, request("a" + i, "v" + i), this.votes::add);
+			this.time.advance(Duration.ZERO);
 		}
-		this.time.advance(ms(1));
 		this.node.refuse(true);
 		for (int i = 0; i < PendingReleases.MAX_PENDING + 1000; i++) {
 			send(this.managedNode, LockCommand.RELEASE, request("a" + i, "v" + i), this.votes::add);

@@ -1,0 +1,89 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.core.quorum;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.internal.core.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.TimeSource;
+import io.github.redlock.internal.core.node.Vote;
+import org.slf4j.Logger;
+
+/**
+ * Counts the attempts that one node has not answered, and decides when that node is too
+ * far behind to receive more.
+ * <p>
+ * Callers do not wait for a slow minority, so nothing else limits its requests. Suppose
+ * that two nodes grant 4,000 locks per second, and that the third can answer for only
+ * 1,000. That node never times out, because it keeps responding, and its requests would
+ * fill the heap.
+ * <p>
+ * Thread-safe.
+ */
+final class Backlog {
+
+	/**
+	 * Five times the number at which {@code AdmissionControl} makes attempts wait for a
+	 * majority, so that only a minority can reach this limit, even in a burst. A full
+	 * backlog takes about 20 MB.
+	 */
+	static final int MAX_ATTEMPTS = 5000;
+
+	private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+
+	private static final Logger logger = BackgroundLogger.of(Backlog.class);
+
+	private static final Vote SKIPPED = new Vote.Failed(FailureReason.DOWN,
+			new IllegalStateException("skipped, because it has too many unanswered requests"));
+
+	private final String node;
+
+	private final TimeSource time;
+
+	private final AtomicInteger attempts = new AtomicInteger();
+
+	private final AtomicLong nextWarningAt;
+
+	Backlog(String node, TimeSource time) {
+		this.node = node;
+		this.time = time;
+		this.nextWarningAt = new AtomicLong(time.nanoTime());
+	}
+
+	void attemptSent() {
+		this.attempts.incrementAndGet();
+	}
+
+	void attemptEnded() {
+		this.attempts.decrementAndGet();
+	}
+
+	int size() {
+		return this.attempts.get();
+	}
+
+	boolean isFull() {
+		return size() >= MAX_ATTEMPTS;
+	}
+
+	/**
+	 * Report that the node is not asked to set the keys of a lock, and return its vote.
+	 */
+	Vote skipLock() {
+		long now = this.time.nanoTime();
+		long due = this.nextWarningAt.get();
+		if (now - due >= 0 && this.nextWarningAt.compareAndSet(due, now + WARNING_INTERVAL_NANOS)) {
+			logger.warn("Redis node {} has {} unanswered lock requests, so new locks skip it until it catches up."
+					+ " These locks tolerate fewer node failures. Check the latency of the server, its network and its replicas",
+					this.node, MAX_ATTEMPTS);
+		}
+		return SKIPPED;
+	}
+
+}
