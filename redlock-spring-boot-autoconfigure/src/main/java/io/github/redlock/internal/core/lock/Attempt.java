@@ -14,11 +14,12 @@ import java.util.stream.IntStream;
 import io.github.redlock.internal.core.concurrent.Nanos;
 import io.github.redlock.internal.core.node.LockCommand;
 import io.github.redlock.internal.core.node.LockRequest;
+import io.github.redlock.internal.core.node.Ticket;
 import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.core.quorum.LockValue;
 import io.github.redlock.internal.core.quorum.NodeGroup;
-import io.github.redlock.internal.core.quorum.VotingRound.Outcome;
 import io.github.redlock.internal.core.quorum.VotingRound;
+import io.github.redlock.internal.core.quorum.VotingRound.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,6 +170,14 @@ final class Attempt {
 	boolean sawContention() {
 		return !this.firstRound.votesOf(Vote.Held.class).isEmpty()
 				|| !this.firstRound.votesOf(Vote.Taken.class).isEmpty();
+	}
+
+	/** Return whether a node has queued another caller behind this one. */
+	boolean sawLaterWaiter() {
+		Ticket ticket = this.firstRound.request.ticket();
+		return ticket != null && this.firstRound.votesOf(Vote.class)
+			.stream()
+			.anyMatch((vote) -> vote.highestTicket() > ticket.number());
 	}
 
 	/**

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * If a wait time is set, the caller gives up when that time has elapsed. Otherwise, the
  * retry count limits the number of attempts. Counting attempts makes no sense once a
- * notification has cut a pause short or the caller has queued behind other callers. In
+ * notification has cut a pause short or the caller shares a queue with other callers. In
  * those cases, the caller instead waits for as long as all retries would have taken.
  * <p>
  * Not thread-safe.

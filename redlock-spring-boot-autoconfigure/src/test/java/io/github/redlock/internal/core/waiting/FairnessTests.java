@@ -195,6 +195,46 @@ class FairnessTests {
 		assertThat(next.isDone()).isEqualTo(handedOff);
 	}
 
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 5, LockRequest.SHARED })
+	void callerWithWaiterBehindItGetsWholeDefaultWait(int permits) {
+		CompletableFuture<Long> call = waitAheadOfOtherCaller(Permits.set(LockOptions.builder(), permits).build(), 880);
+		advance(900);
+		assertThat(call).isCompleted();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "3,,910", "0,,5", "3,PT0S,5", "3,PT0.1S,110" })
+	void waiterBehindCallerDoesNotLengthenWaitBeyondItsLimit(int retries, Duration waitTime, long failsWithin) {
+		LockOptions.Builder options = LockOptions.builder().retryCount(retries);
+		Optional.ofNullable(waitTime).ifPresent(options::waitTime);
+		CompletableFuture<Long> call = waitAheadOfOtherCaller(options.build(), 5000);
+		advance(failsWithin);
+		assertThat(call).isCompletedExceptionally();
+	}
+
+	@Test
+	void otherWaitersDoNotShortenWaitOfSlowRetries() {
+		LockOptions retries = LockOptions.builder()
+			.retryCount(20)
+			.retryDelay(Duration.ofMillis(1))
+			.retryJitter(Duration.ZERO)
+			.build();
+		this.cluster.nodes().forEach(FakeLockNode::loseNotifications);
+		CompletableFuture<Long> call = waitAheadOfOtherCaller(retries, 50);
+		advance(100);
+		assertThat(call).isCompleted();
+	}
+
+	private CompletableFuture<Long> waitAheadOfOtherCaller(LockOptions options, long heldMillis) {
+		use(this.one, WRITE, heldMillis);
+		advance(5);
+		CompletableFuture<Long> call = use(this.two, options, 0);
+		advance(1);
+		use(this.cluster.client(), WRITE, 0);
+		return call;
+	}
+
 	@Test
 	void readLatencyReturnsToNormalAfterWrite() {
 		List<CompletableFuture<Long>> reads = new ArrayList<>();
