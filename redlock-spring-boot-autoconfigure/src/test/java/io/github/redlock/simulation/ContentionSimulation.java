@@ -48,7 +48,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 
 		ONE_LOCK, READERS_WITH_SLOW_CLOCKS, PERMITS, NODE_DOWN, DEAD_WAITERS, IMPATIENT_WAITERS, CLIENT_THAT_CANNOT_WIN,
 		SIMULTANEOUS_CALLERS, MANY_THREADS, NESTED_LOCKS, SLOW_POLLERS, FOREIGN_KEY_ON_ONE_NODE, PERMIT_HANDOFF,
-		PERMITS_WITH_PARTITIONS, LOOPING_PAIRS;
+		PERMITS_WITH_PARTITIONS, LOOPING_PAIRS, LONG_WRITES;
 
 		static Situation of(long seed) {
 			return values()[(int) (seed % values().length)];
@@ -143,8 +143,11 @@ public final class ContentionSimulation implements LongFunction<String> {
 
 		private String run(Situation situation) {
 			arrange(situation);
-			this.world.runUntil(
-					ms((situation == Situation.SLOW_POLLERS || situation == Situation.DEAD_WAITERS) ? 5000 : 2000));
+			this.world.runUntil(ms(switch (situation) {
+				case LONG_WRITES -> 15_000;
+				case SLOW_POLLERS, DEAD_WAITERS -> 5000;
+				default -> 2000;
+			}));
 			long scripts = this.servers.stream().mapToLong(SimulatedServer::scripts).max().orElseThrow();
 			if (this.grants == 0 || scripts > (long) this.maxScriptsPerGrant * this.grants) {
 				this.world.fail("cost: " + scripts + " scripts on one node for " + this.grants + " grants");
@@ -226,6 +229,19 @@ public final class ContentionSimulation implements LongFunction<String> {
 					// Each process adds its handoffs, one more hold, and two round trips.
 					this.maxWait = 6 * (ms(20) + ms(10) + 4 * LATENCY);
 				}
+				case LONG_WRITES -> {
+					// The readers wait long enough to skip polls.
+					LockOptions patient = EXCLUSIVE.toBuilder().waitTime(Duration.ofSeconds(12)).build();
+					LockOptions read = patient.toBuilder().mode(LockMode.READ).build();
+					work(start(0), patient, 5000);
+					work(start(0), patient, 5000);
+					SimulatedProcess process = start(0);
+					for (int i = 0; i < 20; i++) {
+						// Without a pause, a reader could join the lock of a slower one.
+						repeat(process, (next) -> workOnce(process, read, 30, () -> process.schedule(ms(100), next)));
+					}
+					this.maxScriptsPerGrant = 30;
+				}
 				case NESTED_LOCKS -> {
 					nest(start(0));
 					SimulatedProcess process = start(0);
@@ -291,18 +307,20 @@ public final class ContentionSimulation implements LongFunction<String> {
 
 		/** Acquire the resource repeatedly, and expect fair treatment. */
 		private void work(SimulatedProcess process, LockOptions options, long maxHoldMillis) {
-			repeat(process, (next) -> {
-				Waiter waiter = new Waiter(process, Permits.of(options), this.world.now());
-				this.waiters.add(waiter);
-				acquire(process, List.of(RESOURCE), options, (lock) -> {
-					this.waiters.remove(waiter);
-					require(lock != null, "starvation: a waiter of " + process + " has timed out");
-					long waited = this.world.now() - waiter.since;
-					require(waiter.since < WARM_UP || waited <= this.maxWait,
-							"long wait: a caller of " + process + " has waited for " + waited / ms(1) + " ms");
-					checkOvertaking(waiter);
-					hold(process, lock, 1 + this.random.nextLong(ms(maxHoldMillis)), next);
-				});
+			repeat(process, (next) -> workOnce(process, options, maxHoldMillis, next));
+		}
+
+		private void workOnce(SimulatedProcess process, LockOptions options, long maxHoldMillis, Runnable next) {
+			Waiter waiter = new Waiter(process, Permits.of(options), this.world.now());
+			this.waiters.add(waiter);
+			acquire(process, List.of(RESOURCE), options, (lock) -> {
+				this.waiters.remove(waiter);
+				require(lock != null, "starvation: a waiter of " + process + " has timed out");
+				long waited = this.world.now() - waiter.since;
+				require(waiter.since < WARM_UP || waited <= this.maxWait,
+						"long wait: a caller of " + process + " has waited for " + waited / ms(1) + " ms");
+				checkOvertaking(waiter);
+				hold(process, lock, 1 + this.random.nextLong(ms(maxHoldMillis)), next);
 			});
 		}
 

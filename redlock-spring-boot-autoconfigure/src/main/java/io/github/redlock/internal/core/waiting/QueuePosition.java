@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.core.waiting;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
@@ -17,11 +18,31 @@ import org.jspecify.annotations.Nullable;
  * The place of one caller in two queues. In the {@link WaitQueue} of this process, the
  * caller waits for its turn to contact the nodes. In the queues on the nodes, its ticket
  * ranks it among the waiters of all processes. A caller that may not wait starts without
- * either place. Not thread-safe.
+ * either place.
+ * <p>
+ * All waiting readers are active, so during a long write, hundreds of them would ask the
+ * nodes the same question. A reader therefore {@linkplain #maySkipPoll skips a poll} if
+ * the nodes have just rejected an earlier reader of this process. It still has its own
+ * ticket, so it keeps its rank and receives its own notifications. During an outage, no
+ * reader is rejected, so each one polls and sees the outage itself.
+ * <p>
+ * Not thread-safe.
  */
 public final class QueuePosition {
 
 	private static final long NO_TICKET = 0;
+
+	/**
+	 * How long a reader must have waited before it skips polls. Shorter waits cost
+	 * little, and their entries should expire soon after a crash.
+	 */
+	private static final long LONG_WAIT_NANOS = Duration.ofSeconds(1).toNanos();
+
+	/**
+	 * For how long after each attempt such a reader may skip polls. A poll also renews
+	 * the reader's entries on the nodes, so these must last that much longer.
+	 */
+	private static final long SKIP_NANOS = Duration.ofSeconds(3).toNanos();
 
 	private final WaitQueues queues;
 
@@ -34,6 +55,9 @@ public final class QueuePosition {
 	private @Nullable WaitQueue queue;
 
 	private long ticket = NO_TICKET;
+
+	/** The time from which the caller must poll to keep its entries on the nodes. */
+	private long skipUntil;
 
 	public QueuePosition(WaitQueues queues, WaitQueue.Waiter waiter, List<String> resources, LockSettings settings) {
 		this.queues = queues;
@@ -89,10 +113,30 @@ public final class QueuePosition {
 	}
 
 	/** Return the ticket to send to the nodes, if any, and receive its notifications. */
-	public @Nullable Ticket registerTicket(Backoff backoff) {
-		return hasTicket()
-				? this.queues.register(this.ticket, this.waiter, backoff.entryLifetime(this.queues.countPolling()))
-				: null;
+	public @Nullable Ticket registerTicket(Backoff backoff, long now) {
+		if (!hasTicket()) {
+			return null;
+		}
+		long skip = (this.settings.isRead() && now - backoff.startedAt >= LONG_WAIT_NANOS) ? SKIP_NANOS : 0;
+		this.skipUntil = now + skip;
+		return this.queues.register(this.ticket, this.waiter,
+				backoff.entryLifetime(this.queues.countPolling()).plusNanos(skip));
+	}
+
+	/** Record that the nodes have rejected and queued the caller. */
+	public void recordRejection(long now) {
+		if (this.queue != null && this.settings.isRead()) {
+			this.queue.recordRejectedReader(this.ticket, now);
+		}
+	}
+
+	/**
+	 * Return whether a poll is unnecessary: the caller's entries on the nodes need no
+	 * renewal yet, and whatever has just blocked an earlier reader blocks it too.
+	 */
+	public boolean maySkipPoll(long now) {
+		return hasTicket() && this.skipUntil - now > 0 && this.queue != null
+				&& this.queue.isBehindRejectedReader(this.ticket, now);
 	}
 
 	public void dropTicket() {

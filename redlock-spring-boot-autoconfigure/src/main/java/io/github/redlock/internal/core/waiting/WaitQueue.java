@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.github.redlock.internal.core.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.core.concurrent.TimeSource;
+import io.github.redlock.internal.core.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.core.options.LockSettings;
 import io.github.redlock.internal.core.quorum.LockValue;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +54,13 @@ public final class WaitQueue {
 
 	private static final int MAX_FREED_INDEXES = 64;
 
+	/**
+	 * How long the rejection of a reader also answers the polls of later readers. If a
+	 * notification is lost, this time plus one default pause must stay below the 500ms
+	 * for which the nodes keep a waiter whose turn has come.
+	 */
+	private static final long REJECTION_NANOS = Duration.ofMillis(100).toNanos();
+
 	private final TimeSource time;
 
 	private final Consumer<WaitQueue> onEmpty;
@@ -81,6 +88,13 @@ public final class WaitQueue {
 
 	@GuardedBy("this")
 	private Duration readerTtl = Duration.ZERO;
+
+	/** The ticket of the earliest reader that the nodes have recently rejected. */
+	@GuardedBy("this")
+	private long rejectedTicket = Long.MAX_VALUE;
+
+	@GuardedBy("this")
+	private long rejectedAt;
 
 	@GuardedBy("this")
 	private boolean removed;
@@ -120,6 +134,18 @@ public final class WaitQueue {
 	/** Return whether a reader is waiting for the attempt of an earlier reader. */
 	synchronized boolean isFollowing(Waiter reader) {
 		return this.readers.indexOf(reader) > 0;
+	}
+
+	/** Record a rejection, unless that of an earlier reader already implies it. */
+	synchronized void recordRejectedReader(long ticket, long now) {
+		if (!isBehindRejectedReader(ticket, now)) {
+			this.rejectedTicket = ticket;
+			this.rejectedAt = now;
+		}
+	}
+
+	synchronized boolean isBehindRejectedReader(long ticket, long now) {
+		return this.rejectedTicket < ticket && now - this.rejectedAt < REJECTION_NANOS;
 	}
 
 	public synchronized boolean hasWaiters() {
