@@ -219,6 +219,8 @@
 									<testClassesDirectory>${redlock.tests}/target/test-classes</testClassesDirectory>
 									<includes>
 										<include>**/redis/*NodeIT.java</include>
+										<include>**/redis/ConnectionRulesIT.java</include>
+										<include>**/driver/DedicatedLettuceFactoryIT.java</include>
 										<include>**/integration/NodeTopologyIT.java</include>
 									</includes>
 									<!-- These tests mostly wait for servers, so run two JVMs in parallel. -->

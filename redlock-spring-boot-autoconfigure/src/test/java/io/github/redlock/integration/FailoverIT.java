@@ -15,17 +15,14 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
-import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockMetricsAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.support.RedisCluster;
 import io.github.redlock.support.RedisSentinel;
 import io.github.redlock.support.RedisServer;
-import io.github.redlock.support.RedisServers;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -115,19 +112,6 @@ class FailoverIT {
 						.counter()
 						.count()).isPositive();
 				});
-		}
-	}
-
-	@Test
-	void nodePropertyOverridesTheDefaultNumberOfReplicas() {
-		try (RedisServers servers = new RedisServers(3)) {
-			runner(ClientType.JEDIS).withPropertyValues(servers.properties())
-				.withPropertyValues("redlock.wait-for-replicas=1", "redlock.nodes[0].wait-for-replicas=0",
-						"redlock.nodes[1].wait-for-replicas=0")
-				.run((context) -> await()
-					.untilAsserted(() -> assertThat(context.getBean(Redlock.class).status().nodes())
-						.map((node) -> node.reason().orElse(null))
-						.containsExactly(null, null, FailureReason.UNREPLICATED)));
 		}
 	}
 

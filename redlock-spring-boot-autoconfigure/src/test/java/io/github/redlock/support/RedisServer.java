@@ -94,7 +94,7 @@ public final class RedisServer implements AutoCloseable {
 		return new RedisServer(port, arguments.toArray(String[]::new));
 	}
 
-	static String[] tlsArguments(int port, Path certificate, Path key) {
+	public static String[] tlsArguments(int port, Path certificate, Path key) {
 		return new String[] { "--tls-port", String.valueOf(port), "--tls-cert-file", certificate.toString(),
 				"--tls-key-file", key.toString(), "--tls-auth-clients", "no", "--tls-ca-cert-file",
 				certificate.toString() };
@@ -131,6 +131,9 @@ public final class RedisServer implements AutoCloseable {
 				}
 			}
 			while (!line.contains("Ready to accept connections"));
+			// An unread pipe would fill up and block the server, which ignores a closed
+			// one.
+			output.close();
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 import redis.clients.jedis.Jedis;
@@ -31,12 +32,15 @@ public final class SentinelProcess implements AutoCloseable {
 
 	private final Process process;
 
-	/** Start a Sentinel that keeps naming the server on the given port. */
-	public SentinelProcess(int master) {
-		this(master, UNREACHABLE_QUORUM);
+	/**
+	 * Start a Sentinel that keeps naming the server on the given port.
+	 * @param arguments further command line arguments
+	 */
+	public SentinelProcess(int master, String... arguments) {
+		this(master, UNREACHABLE_QUORUM, arguments);
 	}
 
-	SentinelProcess(int master, int quorum) {
+	SentinelProcess(int master, int quorum, String... arguments) {
 		try {
 			this.directory = Files.createTempDirectory("redlock-sentinel");
 			Path configuration = Files.writeString(this.directory.resolve("sentinel.conf"), """
@@ -49,9 +53,10 @@ public final class SentinelProcess implements AutoCloseable {
 					sentinel down-after-milliseconds %3$s 500
 					sentinel failover-timeout %3$s 3000
 					""".formatted(this.port, this.directory, RedisSentinel.MASTER, master, quorum));
-			this.process = new ProcessBuilder(RedisServer.executable().toString(), configuration.toString(),
-					"--sentinel")
-				.redirectErrorStream(true)
+			List<String> command = new ArrayList<>(
+					List.of(RedisServer.executable().toString(), configuration.toString(), "--sentinel"));
+			command.addAll(List.of(arguments));
+			this.process = new ProcessBuilder(command).redirectErrorStream(true)
 				.redirectOutput(this.directory.resolve("log").toFile())
 				.start();
 		}

@@ -74,7 +74,11 @@ public final class TlsServers {
 		try (var stream = Files.newInputStream(store)) {
 			keyStore.load(stream, PASSWORD);
 		}
-		return keyStore;
+		// Each connection reads the client's key, which PKCS12 makes slow on purpose.
+		KeyStore fast = KeyStore.getInstance("JKS");
+		fast.load(null, null);
+		fast.setKeyEntry("redis", keyStore.getKey("redis", PASSWORD), PASSWORD, keyStore.getCertificateChain("redis"));
+		return fast;
 	}
 
 	/** Start a TLS-only server that presents the given certificate. */

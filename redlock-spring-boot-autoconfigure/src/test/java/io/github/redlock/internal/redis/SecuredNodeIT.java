@@ -10,7 +10,6 @@ import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -42,7 +41,6 @@ import redis.clients.jedis.params.ClientKillParams;
 
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.ssl.SslBundle;
-import org.springframework.boot.ssl.SslOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -81,17 +79,6 @@ class SecuredNodeIT {
 
 	private static Vote probe(LockNode node) {
 		return Votes.ask(node, LockCommand.PROBE, LockRequest.NOTHING).join();
-	}
-
-	@Test
-	void acquiresLockOverTls() throws Exception {
-		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
-		RedisServer server = this.opened.add(tls().start(keyStore));
-		DefaultRedlock redlock = this.opened.add(TestClients.builder()
-			.nodes(List.of(node(server, null, null, TestConnections.trustBundle(keyStore))))
-			.assemble());
-		LockHandle lock = redlock.acquire("a", Duration.ofSeconds(30));
-		assertThat(lock.release()).isTrue();
 	}
 
 	@Tag("long")
@@ -146,38 +133,6 @@ class SecuredNodeIT {
 			.until(() -> redlock.tryAcquire("c", LockOptions.defaults().withTtl(Duration.ofSeconds(30)))
 				.map(LockHandle::release)
 				.isPresent());
-	}
-
-	/** By default, Jedis does not verify the hostname in a certificate. */
-	@Test
-	void rejectsCertificateForAnotherHost() throws Exception {
-		KeyStore keyStore = tls().certificateFor("dns:another.example.com");
-		RedisServer server = this.opened.add(tls().start(keyStore));
-		Vote vote = probe(node(server, null, null, TestConnections.trustBundle(keyStore)));
-		assertThat(vote).isInstanceOf(Vote.Failed.class);
-		assertThat(((Vote.Failed) vote).error()).hasStackTraceContaining("CertificateException");
-	}
-
-	@Test
-	void rejectsUntrustedCertificate() throws Exception {
-		RedisServer server = this.opened.add(tls().start(tls().certificateFor("ip:127.0.0.1")));
-		Vote vote = probe(node(server, null, null, SslBundle.systemDefault()));
-		assertThat(vote).isInstanceOf(Vote.Failed.class);
-	}
-
-	@Test
-	void appliesProtocolsAndCiphersOfSslBundle() throws Exception {
-		KeyStore keyStore = tls().certificateFor("ip:127.0.0.1");
-		SslBundle context = TestConnections.trustBundle(keyStore);
-		RedisServer old = this.opened.add(tls().start(keyStore, "--tls-protocols", "TLSv1.2"));
-		assertThat(probe(node(old.port(), context))).isInstanceOf(Vote.Granted.class);
-		assertThat(error(probe(node(old.port(), restrict(context, Set.of("TLSv1.3"), null)))))
-			.hasMessageContaining("protocol_version");
-		assertThat(error(
-				probe(node(old.port(), restrict(context, null, Set.of("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"))))))
-			.isNotNull();
-		SslBundle one = restrict(context, Set.of("TLSv1.2"), Set.of("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"));
-		assertThat(probe(node(old.port(), one))).isInstanceOf(Vote.Granted.class);
 	}
 
 	@ParameterizedTest
@@ -246,10 +201,6 @@ class SecuredNodeIT {
 		assertThat(vote).isInstanceOf(Vote.Failed.class);
 		assertThat(((Vote.Failed) vote).reason()).isEqualTo(FailureReason.ERROR_REPLY);
 		assertThat(((Vote.Failed) vote).error()).hasStackTraceContaining("NOPERM");
-	}
-
-	private static SslBundle restrict(SslBundle bundle, Set<String> protocols, Set<String> ciphers) {
-		return SslBundle.of(bundle.getStores(), bundle.getKey(), SslOptions.of(ciphers, protocols));
 	}
 
 }
