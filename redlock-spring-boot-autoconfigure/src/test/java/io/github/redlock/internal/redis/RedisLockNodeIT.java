@@ -15,12 +15,15 @@ import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.core.node.LockCommand;
 import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.core.node.LockRequest;
+import io.github.redlock.internal.core.node.RequestKind;
 import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.ServerInfo;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,6 +51,24 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 		assertThat(await(Votes.ask(node(), LockCommand.ACQUIRE, lock))).isInstanceOf(Vote.Granted.class);
 		assertThat(await(Votes.ask(node(), LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
 		assertThat(await(Votes.ask(node(), LockCommand.EXTEND, lock))).isInstanceOf(Vote.Granted.class);
+	}
+
+	/**
+	 * Since Redis 7.2, WAIT returns immediately on a connection that has written nothing.
+	 */
+	@ParameterizedTest
+	@EnumSource
+	void grantThatChangesNothingStillWritesForReplicas(RequestKind kind) {
+		await(Votes.ask(node(), LockCommand.ACQUIRE, kind.request(1, TTL)));
+		for (LockCommand command : List.of(LockCommand.ACQUIRE, LockCommand.EXTEND, LockCommand.REPAIR)) {
+			String before = countWrites();
+			await(Votes.ask(node(), command, kind.request(1, Duration.ofSeconds(1))));
+			assertThat(countWrites()).as("writes after %s", command).isNotEqualTo(before);
+		}
+	}
+
+	private String countWrites() {
+		return ServerInfo.parse(this.jedis.info("persistence")).get("rdb_changes_since_last_save").orElseThrow();
 	}
 
 	@Test

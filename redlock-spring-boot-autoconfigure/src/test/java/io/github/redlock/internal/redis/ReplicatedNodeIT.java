@@ -17,9 +17,11 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.core.node.LockCommand;
 import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.core.node.LockRequest;
+import io.github.redlock.internal.core.node.RequestKind;
 import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.core.quorum.CommandTimeout;
 import io.github.redlock.internal.redis.PipelinedNodeIT.Driver;
@@ -153,15 +155,20 @@ class ReplicatedNodeIT {
 		assertUnreplicated(ask(node, LockCommand.ACQUIRE, "b"));
 	}
 
-	/** Since Redis 7.2, a command that writes nothing does not advance WAIT's offset. */
-	@Test
-	void extensionThatChangesNothingStillNeedsTheReplica() {
-		RedisReplica replica = replica();
-		LockNode node = connect(Driver.JEDIS_SOCKET, null);
-		ask(node, LockCommand.PROBE, "unused");
-		replica.stall();
-		assertUnreplicated(ask(node, LockCommand.ACQUIRE, "a"));
-		assertUnreplicated(ask(node, LockCommand.EXTEND, "a", Duration.ofSeconds(1)));
+	@ParameterizedTest
+	@EnumSource
+	void everyGrantNeedsTheReplicaButNoReleaseDoes(RequestKind kind) {
+		// The replica never exists, so do not wait for the default timeout.
+		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
+				CommandTimeout.of(null, 1).readTimeout(), Duration.ofMillis(1)));
+		nodes.add(new NodeSettings("node", "node", NodeSettings.Topology.DIRECT, 1),
+				TestConnections.to(this.master.port()));
+		LockNode node = nodes.nodes().get(0);
+		LockRequest request = kind.request(1, Duration.ofMinutes(1));
+		for (LockCommand command : List.of(LockCommand.ACQUIRE, LockCommand.EXTEND, LockCommand.REPAIR)) {
+			assertUnreplicated(Votes.ask(node, command, request).join());
+		}
+		assertThat(Votes.ask(node, LockCommand.RELEASE, request).join()).isEqualTo(Vote.Granted.INSTANCE);
 	}
 
 	@Test

@@ -11,11 +11,17 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.support.FuzzInput;
 import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -189,13 +195,17 @@ public abstract class LockNodeContract {
 		assertThat(fencingCounterOf("b")).isZero();
 	}
 
-	@Test
-	void extendsKeysHeldByCaller() {
-		acquire(request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(5)));
-		assertThat(extend(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Granted.class);
-		assertThat(ttlOf("a")).isBetween(TTL.minus(TOLERANCE), TTL);
-		assertThat(ttlOf("b")).isBetween(TTL.minus(TOLERANCE), TTL);
-		assertThat(fencingCounterOf("a")).isEqualTo(100);
+	@ParameterizedTest
+	@EnumSource
+	void extendsKeysHeldByCaller(RequestKind kind) {
+		LockRequest request = kind.request(1, TTL);
+		acquire(request.withTtl(Duration.ofSeconds(5)));
+		assertThat(extend(request)).isInstanceOf(Vote.Granted.class);
+		assertLockedFor(request, TTL);
+	}
+
+	private void assertLockedFor(LockRequest request, Duration remaining) {
+		request.resources().forEach((resource) -> assertHeld(acquire(request("writer", 900, resource)), remaining));
 	}
 
 	@Test
@@ -221,34 +231,65 @@ public abstract class LockNodeContract {
 		assertThat(release(request)).isInstanceOf(Vote.Granted.class);
 	}
 
-	@Test
-	void ttlIsNeverShortened() {
-		LockRequest request = request("v1", 100, "a");
-		LockRequest shorter = request.withTtl(Duration.ofSeconds(20));
-		acquire(request);
+	@ParameterizedTest
+	@EnumSource
+	void ttlIsNeverShortened(RequestKind kind) {
+		LockRequest shorter = kind.request(1, Duration.ofSeconds(20));
+		acquire(shorter.withTtl(TTL));
 		assertThat(extend(shorter)).isInstanceOf(Vote.Granted.class);
 		assertThat(acquire(shorter)).isInstanceOfAny(Vote.Granted.class, Vote.Stale.class);
 		assertThat(repair(shorter)).isInstanceOf(Vote.Granted.class);
-		assertThat(ttlOf("a")).isBetween(TTL.minus(TOLERANCE), TTL);
+		assertLockedFor(shorter, TTL);
 	}
 
-	@Test
-	void extensionDoesNotRecreateMissingKey() {
-		acquire(request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(20)));
-		delete("b");
-		assertThat(extend(request("v1", 100, "a", "b"))).isInstanceOf(Vote.Missing.class);
-		assertThat(valueOf("b")).isNull();
-		assertThat(ttlOf("a")).as("TTL is unchanged").isLessThanOrEqualTo(Duration.ofSeconds(20));
+	@ParameterizedTest
+	@EnumSource(names = { "READ", "PERMIT" })
+	void holderDoesNotShortenLockOfAnotherHolder(RequestKind kind) {
+		LockRequest other = kind.request(1, TTL);
+		acquire(other);
+		for (LockCommand command : List.of(LockCommand.ACQUIRE, LockCommand.EXTEND, LockCommand.REPAIR,
+				LockCommand.RELEASE_LATER, LockCommand.RELEASE)) {
+			assertThat(await(Votes.ask(node(), command, kind.request(2, Duration.ofSeconds(20)))))
+				.isInstanceOf(Vote.Granted.class);
+			assertLockedFor(other, TTL);
+		}
 	}
 
-	@Test
-	void doesNotExtendKeyOfAnotherClient() {
-		acquire(request("v1", 100, "a", "b").withTtl(Duration.ofSeconds(20)));
-		hold("b", "other-client", Duration.ofSeconds(30));
-		assertHeld(extend(request("v1", 100, "a", "b")), Duration.ofSeconds(30));
-		assertThat(valueOf("b")).isEqualTo("other-client");
-		assertThat(ttlOf("b")).isLessThanOrEqualTo(Duration.ofSeconds(30));
-		assertThat(ttlOf("a")).isLessThanOrEqualTo(Duration.ofSeconds(20));
+	/** Each kind of request, with each of its resources. */
+	static Stream<Arguments> eachResource() {
+		return Stream.of(RequestKind.values())
+			.flatMap((
+					kind) -> kind.request(1, TTL).resources().stream().map((resource) -> Arguments.of(kind, resource)));
+	}
+
+	@ParameterizedTest
+	@MethodSource("eachResource")
+	void extensionAndReleaseReportAnyMissingKey(RequestKind kind, String missing) {
+		LockRequest request = kind.request(1, TTL);
+		acquire(request.withTtl(Duration.ofSeconds(20)));
+		delete(missing);
+		assertThat(extend(request)).isInstanceOf(Vote.Missing.class);
+		assertThat(valueOf(missing)).isNull();
+		assertThat(request.resources()).allMatch((resource) -> ttlOf(resource).toSeconds() <= 20);
+		assertThat(release(request)).isInstanceOf(Vote.Missing.class);
+		assertThat(request.resources()).allMatch((resource) -> valueOf(resource) == null);
+	}
+
+	@ParameterizedTest
+	@MethodSource("eachResource")
+	void noRequestChangesKeyOfAnotherClient(RequestKind kind, String taken) {
+		LockRequest request = kind.request(1, TTL);
+		acquire(request.withTtl(Duration.ofSeconds(20)));
+		delete(taken);
+		hold(taken, "other-client", Duration.ofSeconds(30));
+		List.of(extend(request), repair(request), acquire(request))
+			.forEach((vote) -> assertHeld(vote, Duration.ofSeconds(30)));
+		assertThat(request.resources()).allMatch((resource) -> ttlOf(resource).toSeconds() <= 30);
+		for (LockCommand command : List.of(LockCommand.RELEASE_LATER, LockCommand.ROLLBACK, LockCommand.RELEASE)) {
+			assertThat(await(Votes.ask(node(), command, request))).isInstanceOf(Vote.Missing.class);
+		}
+		assertThat(valueOf(taken)).isEqualTo("other-client");
+		assertThat(ttlOf(taken)).isLessThanOrEqualTo(Duration.ofSeconds(30));
 	}
 
 	@Test
@@ -329,18 +370,17 @@ public abstract class LockNodeContract {
 		assertThat(fencingCounterOf("a")).isEqualTo(100);
 	}
 
-	@Test
-	void delayedReleaseSetsRequestedTtl() {
-		LockRequest request = request("v1", 100, "a", "b");
+	@ParameterizedTest
+	@EnumSource
+	void delayedReleaseSetsRequestedTtl(RequestKind kind) {
+		LockRequest request = kind.request(1, TTL);
 		acquire(request);
-		assertThat(await(Votes.ask(node(), LockCommand.RELEASE_LATER, request.withTtl(Duration.ofSeconds(5)))))
-			.isInstanceOf(Vote.Granted.class);
-		assertThat(ttlOf("a")).as("shorter than before").isBetween(Duration.ofSeconds(3), Duration.ofSeconds(5));
-		assertThat(await(Votes.ask(node(), LockCommand.RELEASE_LATER, request.withTtl(Duration.ofHours(2)))))
-			.isInstanceOf(Vote.Granted.class);
-		assertThat(ttlOf("b")).as("longer than before").isGreaterThan(Duration.ofMinutes(119));
-		assertHeld(acquire(request("v2", 200, "a")), Duration.ofHours(2));
-		assertThat(fencingCounterOf("a")).isEqualTo(100);
+		for (Duration delay : List.of(Duration.ofSeconds(5), Duration.ofHours(2))) {
+			assertThat(await(Votes.ask(node(), LockCommand.RELEASE_LATER, request.withTtl(delay))))
+				.isInstanceOf(Vote.Granted.class);
+			assertLockedFor(request, delay);
+		}
+		assertThat(fencingCounterOf("a")).isEqualTo(request.token());
 	}
 
 	@Test
@@ -357,16 +397,6 @@ public abstract class LockNodeContract {
 		assertThat(await(Votes.ask(node(), LockCommand.RELEASE_LATER, request("v1", 100, "b"))))
 			.isInstanceOf(Vote.Missing.class);
 		assertThat(valueOf("b")).isNull();
-	}
-
-	@Test
-	void releaseDeletesRemainingKeysOfPartiallyLostLock() {
-		acquire(request("v1", 100, "a", "b", "c"));
-		delete("a");
-		hold("b", "other-client", TTL);
-		assertThat(release(request("v1", 100, "a", "b", "c"))).isInstanceOf(Vote.Missing.class);
-		assertThat(valueOf("b")).isEqualTo("other-client");
-		assertThat(valueOf("c")).isNull();
 	}
 
 	@Test
@@ -480,11 +510,13 @@ public abstract class LockNodeContract {
 		assertHeld(acquire(permit("v3", 2, 2)), Duration.ofSeconds(20));
 	}
 
-	@Test
-	void extensionRaisesFencingCounter() {
-		acquire(request("v1", 100, "a"));
-		assertThat(extend(request("v1", 200, "a"))).isInstanceOf(Vote.Granted.class);
-		assertThat(fencingCounterOf("a")).isEqualTo(200);
+	@ParameterizedTest
+	@CsvSource({ "ACQUIRE,a", "ACQUIRE,a b", "EXTEND,a", "EXTEND,a b", "REPAIR,a", "REPAIR,a b" })
+	void raisesFencingCounterOfEachResourceToLastReservedToken(LockCommand command, String resources) {
+		LockRequest request = request("v1", 100, resources.split(" "));
+		acquire(request);
+		assertThat(await(Votes.ask(node(), command, request.withTokens(200, 16)))).isInstanceOf(Vote.Granted.class);
+		assertThat(request.resources()).allMatch((resource) -> fencingCounterOf(resource) == 200);
 	}
 
 	@Test
