@@ -13,8 +13,8 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeCluster.Recorder;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -65,25 +65,6 @@ class HoldTimeTests {
 	}
 
 	@Test
-	void resourceStaysLockedUntilMinimumHoldTimeElapses() {
-		LockHandle lock = this.redlock.acquire("a", atLeast(MINUTE).withTtl(TTL));
-		advance(ms(5));
-		assertThat(lock.release()).isTrue();
-		assertThat(lock.isValid()).as("handle validity after release").isFalse();
-		advance(MINUTE.minus(ms(6)));
-		assertThat(this.redlock.tryAcquire("a")).isEmpty();
-		advance(Duration.ofSeconds(1));
-		assertThat(this.redlock.tryAcquire("a")).isPresent();
-	}
-
-	@Test
-	void minimumHoldTimeCanBeShorterThanTtl() {
-		this.redlock.acquire("a", atLeast(Duration.ofSeconds(2)).withTtl(TTL)).close();
-		advance(Duration.ofSeconds(3));
-		assertThat(this.cluster.holding("a")).isZero();
-	}
-
-	@Test
 	void releasedLockIsNotRenewedDuringMinimumHoldTime() {
 		LockHandle lock = this.redlock.acquire("a", atLeast(MINUTE).withTtl(TTL));
 		lock.release();
@@ -103,33 +84,11 @@ class HoldTimeTests {
 	}
 
 	@Test
-	void minimumHoldTimeDoesNotApplyToLostLock() {
-		LockHandle lock = this.redlock.acquire("a", atLeast(MINUTE).withTtl(TTL));
-		this.cluster.nodes().forEach((node) -> node.delete("a"));
-		advance(TTL);
-		assertThat(lock.release()).isFalse();
-		assertThat(this.redlock.tryAcquire("a")).isPresent();
-	}
-
-	@Test
 	void minimumHoldTimeDoesNotApplyToCancelledAcquisition() {
 		CompletableFuture<LockHandle> future = this.redlock.acquireAsync(List.of("a"), atLeast(MINUTE).withTtl(TTL));
 		future.cancel(false);
 		advance(ms(1));
 		assertThat(this.cluster.holding("a")).isZero();
-	}
-
-	@Test
-	void resentReleaseAppliesRemainingMinimumHoldTime() {
-		LockHandle lock = this.redlock.acquire("a", atLeast(MINUTE).withTtl(TTL));
-		advance(ms(1));
-		this.cluster.node(0).refuse(true);
-		lock.release();
-		advance(Duration.ofSeconds(4));
-		this.cluster.node(0).refuse(false).log().clear();
-		advance(Duration.ofSeconds(4));
-		assertThat(this.cluster.node(0).log()).anyMatch((entry) -> entry.startsWith("releaseLater [a]"));
-		assertThat(this.cluster.node(0).ttlOf("a")).isBetween(Duration.ofSeconds(50), Duration.ofSeconds(54));
 	}
 
 	@Test

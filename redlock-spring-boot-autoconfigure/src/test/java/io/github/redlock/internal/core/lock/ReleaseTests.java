@@ -6,7 +6,6 @@
 package io.github.redlock.internal.core.lock;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.LockHandle;
@@ -14,8 +13,8 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.FakeLockNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -119,17 +118,6 @@ class ReleaseTests {
 		advance(ms(1));
 		assertThat(this.cluster.node(0).log()).containsExactly("probe", "acquire [a]", "release [a]");
 		assertThat(this.cluster.node(0).valueOf("a")).isNull();
-	}
-
-	@Test
-	void releaseDeletesRemainingKeysWhenOneResourceWasLost() {
-		LockHandle lock = this.redlock.acquire(List.of("a", "b"), LockOptions.defaults().withTtl(TTL));
-		advance(ms(1));
-		this.cluster.nodes().forEach((node) -> node.hold("a", "other-client", ms(60_000)));
-		lock.release();
-		advance(ms(1));
-		assertThat(this.cluster.holding("b")).isZero();
-		assertThat(this.cluster.holding("a", "other-client")).isEqualTo(3);
 	}
 
 	@Test

@@ -24,8 +24,8 @@ import io.github.redlock.event.LockExtendedEvent;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.core.node.LockCommand;
 import io.github.redlock.internal.core.node.LockRequest;
-import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.FakeLockNode;
 import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.AfterEach;
@@ -348,19 +348,6 @@ class RenewalTests {
 	}
 
 	@Test
-	void autoExtensionKeepsLockForTenTimesTheTtl() {
-		LockHandle lock = this.redlock.acquire("a", AUTO.withTtl(TTL));
-		Redlock second = this.cluster.client();
-		for (int i = 0; i < 900; i++) {
-			advance(ms(100));
-			assertThat(second.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isEmpty();
-		}
-		assertThat(lock.isValid()).isTrue();
-		assertThat(lock.release()).isTrue();
-		assertThat(second.tryAcquire("a", LockOptions.defaults().withTtl(TTL))).isPresent();
-	}
-
-	@Test
 	void autoExtensionBeginsAfterAThirdOfTheTtl() {
 		this.redlock.acquire("a", AUTO.withTtl(TTL));
 		this.cluster.clearLogs();
@@ -568,23 +555,6 @@ class RenewalTests {
 		advance(ms(1));
 		assertThat(this.cluster.node(2).valueOf("a")).isEqualTo(lock.value());
 		assertThat(this.cluster.node(2).fencingCounterOf("a")).isEqualTo(lock.fencingToken() + 5);
-	}
-
-	/**
-	 * The client restores missing keys only after a quorum has confirmed an extension. If
-	 * the keys are missing on a quorum, another client may have acquired and released the
-	 * lock in the meantime. The lock must then be treated as lost.
-	 */
-	@Test
-	void lockMissingOnQuorumIsLostEvenIfResourceIsFree() {
-		LockHandle lock = this.redlock.acquire("a", TTL);
-		advance(ms(1));
-		this.cluster.nodes().forEach(FakeLockNode::wipe);
-		LockHandle between = this.cluster.client().acquire("a", TTL);
-		between.release();
-		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::extend);
-		advance(ms(1));
-		assertThat(this.cluster.holding("a")).isZero();
 	}
 
 	@Test

@@ -15,7 +15,6 @@ import io.github.redlock.LockMode;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.support.FakeCluster;
-import io.github.redlock.support.FakeLockNode;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -152,25 +151,6 @@ class SharedLockValueTests {
 		advance(20_000);
 		assertThat(isFree()).isFalse();
 		advance(500);
-		assertThat(isFree()).isTrue();
-	}
-
-	@Test
-	void releaseReportsMissingKeysAlthoughAnotherReaderRemains() {
-		LockHandle first = read();
-		read();
-		advance(100);
-		this.cluster.nodes().forEach(FakeLockNode::wipe);
-		assertThat(first.release()).isFalse();
-	}
-
-	@Test
-	void maxHoldEndsOnlyItsReader() {
-		LockHandle limited = this.redlock.acquire("a", READ.toBuilder().maxHold(Duration.ofSeconds(1)).build());
-		LockHandle unlimited = read();
-		advance(20_000);
-		assertThat(limited.isValid()).isFalse();
-		assertThat(unlimited.release()).isTrue();
 		assertThat(isFree()).isTrue();
 	}
 

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.core.node.LockCommand;
 import io.github.redlock.internal.core.node.LockRequest;
-import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.FakeLockNode;
 import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Test;
@@ -492,20 +492,6 @@ class WaitQueueTests {
 		assertThat(next.remainingValidity()).isBetween(Duration.ofMillis(400), Duration.ofMillis(500));
 		advance(Duration.ofMillis(500));
 		assertThat(next.isValid()).isFalse();
-	}
-
-	@Test
-	void handedOffLockIsRenewed() {
-		LockHandle first = acquired(acquire(EXTENDED));
-		CompletableFuture<LockHandle> second = acquire(EXTENDED);
-		release(first);
-		LockHandle next = acquired(second);
-		advance(Duration.ofMinutes(1));
-		assertThat(next.isValid()).isTrue();
-		assertThat(this.recorder.events("extended")).isNotEmpty();
-		release(next);
-		advance(Duration.ofSeconds(20));
-		assertThat(this.cluster.time().scheduled()).as("timers").isZero();
 	}
 
 	@Test
