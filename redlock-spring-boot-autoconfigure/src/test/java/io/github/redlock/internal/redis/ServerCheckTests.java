@@ -70,6 +70,15 @@ class ServerCheckTests {
 		assertThat(check("", 1).reason()).isEqualTo(FailureReason.QUARANTINED);
 	}
 
+	/** Redis can report an uptime that is up to a second too high. */
+	@ParameterizedTest
+	@CsvSource({ "PT30S,30,true", "PT30S,31,false", "PT30.001S,31,true", "PT30.001S,32,false", "PT0S,0,false" })
+	void quarantineEndsOnlyWhenAllEarlierLocksMustHaveExpired(Duration quarantine, int uptime, boolean quarantined) {
+		Vote.Failed failure = new ServerCheck(quarantine, this.identities, true).check("node",
+				ServerInfo.parse("run_id:a\nuptime_in_seconds:" + uptime), false);
+		assertThat(failure != null).isEqualTo(quarantined);
+	}
+
 	@Test
 	void rejectsKvrocksAndNamesItInTheError() {
 		assertThat(check("redis_version:4.0.0 kvrocks_version:2.14.0", 0).error()).hasMessageContaining("Kvrocks");

@@ -245,6 +245,18 @@ class ServerDispatcherTests {
 	}
 
 	@Test
+	void pingsConnectionOnlyAfterSixSecondsWithoutBatch() throws Exception {
+		send(LockCommand.EXTEND);
+		SentBatch first = this.sent.take();
+		this.clock.addAndGet(Duration.ofMillis(5999).toNanos());
+		first.grant();
+		assertThat(this.sent.poll(50, TimeUnit.MILLISECONDS)).isNull();
+		this.clock.addAndGet(Duration.ofMillis(1).toNanos());
+		await().until(() -> !this.sent.isEmpty());
+		assertThat(this.sent.take().invocations).extracting((each) -> each.script).containsExactly(LockScript.PING);
+	}
+
+	@Test
 	void doesNotRetryAfterTimeout() throws Exception {
 		establishConnection();
 		CompletableFuture<Vote> vote = send(LockCommand.ACQUIRE);
