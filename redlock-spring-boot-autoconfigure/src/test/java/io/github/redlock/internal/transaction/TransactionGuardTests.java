@@ -12,12 +12,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockMode;
+import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockLossPolicy;
@@ -25,11 +27,16 @@ import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.internal.aop.CoroutineService;
 import io.github.redlock.internal.aop.Coroutines;
 import io.github.redlock.internal.aop.Work;
+import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
+import io.github.redlock.support.Permits;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -143,9 +150,51 @@ class TransactionGuardTests {
 		assertThat(rows()).isZero();
 	}
 
-	@Test
-	void rollsBackTheTransactionOfTheLockedMethod() {
-		run(this.manager, (bean) -> assertRolledBack(() -> bean.lockedTransaction(this::writeAndLose)));
+	@ParameterizedTest
+	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LOG")
+	void lossRollsBackTheTransactionOfTheLockedMethodAndOfItsCaller(LockLossPolicy policy) {
+		run(this.manager, (bean) -> {
+			assertRolledBack(() -> transactionWith(policy, bean).accept(this::writeAndLose));
+			assertRolledBack(() -> bean.transaction(() -> {
+				transactionWith(policy, bean).accept(this::write);
+				lose();
+			}));
+		});
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void callersTransactionKeepsLockWithEveryPolicy(LockLossPolicy policy) {
+		run(this.manager, (bean) -> bean.transaction(() -> {
+			transactionWith(policy, bean).accept(this::write);
+			assertThat(this.cluster.client().tryAcquire("a")).isEmpty();
+		}));
+		assertThat(rows()).isOne();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1,a b", "2,a", LockRequest.SHARED + ",a" })
+	void lossRollsBackTransactionUnderEveryKindOfLock(int maxHolders, String resources) {
+		LockOptions options = Permits.set(LockOptions.builder(), maxHolders).build();
+		run(this.manager, (bean) -> assertRolledBack(() -> this.redlock.run(List.of(resources.split(" ")), options,
+				(lock) -> bean.transaction(this::writeAndLose))));
+	}
+
+	private static Consumer<Runnable> transactionWith(LockLossPolicy policy, Service bean) {
+		return switch (policy) {
+			case FAIL -> bean::lockedTransaction;
+			case INTERRUPT -> bean::interruptible;
+			case LOG -> bean::logged;
+		};
+	}
+
+	private static Mono<String> monoWith(LockLossPolicy policy, Service bean) {
+		return switch (policy) {
+			case FAIL -> bean.lockedMono(() -> {
+			});
+			case INTERRUPT -> bean.interruptibleMono();
+			case LOG -> throw new IllegalArgumentException("This policy does not guard a transaction");
+		};
 	}
 
 	@Test
@@ -437,14 +486,18 @@ class TransactionGuardTests {
 		});
 	}
 
-	@Test
-	void reportsLossThatIsDetectedAfterCallersReactiveCommit() {
-		run(new ReactiveManager(),
-				(bean) -> assertThat(
-						loss(bean.inTransaction(bean.lockedFlux(Flux.empty()).then(Mono.fromRunnable(this::wipe))))
-							.isRolledBack())
-					.isFalse());
-		assertThat(this.trace).containsExactly("commit");
+	@ParameterizedTest
+	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LOG")
+	void reportsLossThatIsDetectedBeforeOrAfterCallersReactiveCommit(LockLossPolicy policy) {
+		run(new ReactiveManager(), (bean) -> {
+			assertThat(
+					loss(bean.inTransaction(monoWith(policy, bean).then(Mono.fromRunnable(this::lose)))).isRolledBack())
+				.isTrue();
+			assertThat(
+					loss(bean.inTransaction(monoWith(policy, bean).then(Mono.fromRunnable(this::wipe)))).isRolledBack())
+				.isFalse();
+		});
+		assertThat(this.trace).containsExactly("rollback", "commit");
 	}
 
 	@Test
@@ -550,19 +603,23 @@ class TransactionGuardTests {
 			});
 	}
 
-	@Test
-	void reportsLossThatIsDetectedAfterCallersTransactionHasCommitted() {
+	@ParameterizedTest
+	@EnumSource
+	void reportsLossThatIsDetectedAfterCallersTransactionHasCommitted(LockLossPolicy policy) {
 		run(this.manager, (bean) -> {
-			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> bean.transaction(() -> {
-				bean.locked(this::write);
-				wipe();
-			})).matches((ex) -> !ex.isRolledBack());
-			bean.transaction(() -> {
-				bean.logged(this::write);
+			Runnable call = () -> bean.transaction(() -> {
+				transactionWith(policy, bean).accept(this::write);
 				wipe();
 			});
+			if (policy == LockLossPolicy.LOG) {
+				call.run();
+			}
+			else {
+				assertThatExceptionOfType(LockLostException.class).isThrownBy(call::run)
+					.matches((ex) -> !ex.isRolledBack());
+			}
 		});
-		assertThat(rows()).isEqualTo(2);
+		assertThat(rows()).isOne();
 	}
 
 	@Test
@@ -725,6 +782,12 @@ class TransactionGuardTests {
 		@DistributedLock(key = "a", onLost = LockLossPolicy.LOG)
 		@Transactional
 		public void logged(Runnable body) {
+			body.run();
+		}
+
+		@DistributedLock(key = "a", onLost = LockLossPolicy.INTERRUPT)
+		@Transactional
+		public void interruptible(Runnable body) {
 			body.run();
 		}
 

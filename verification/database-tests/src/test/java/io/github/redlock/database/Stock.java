@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockLossPolicy;
+import io.github.redlock.annotation.ScheduledLock;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Propagation;
@@ -97,6 +98,16 @@ class Stock {
 	@DistributedLock(key = "item", onLost = LockLossPolicy.LOG)
 	@Transactional
 	public void tolerant(Runnable body) {
+		body.run();
+	}
+
+	@ScheduledLock(name = "item", holdAtLeast = "0s")
+	public void job(Runnable body) {
+		body.run();
+	}
+
+	@DistributedLock(key = "item", onLost = LockLossPolicy.INTERRUPT)
+	public void interruptibleWithoutTransaction(Runnable body) {
 		body.run();
 	}
 

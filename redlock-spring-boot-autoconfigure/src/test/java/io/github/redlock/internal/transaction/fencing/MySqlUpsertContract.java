@@ -90,6 +90,13 @@ abstract class MySqlUpsertContract {
 		});
 	}
 
+	@Test
+	void upsertThatIncrementsVersionKeepsHigherToken() {
+		store(5);
+		this.transaction.executeWithoutResult(
+				(status) -> assertThat(this.table.storeAndIncrement(this.key, 4, null).token()).isEqualTo(5));
+	}
+
 	/** Store a token, and check the result as the check before the commit does. */
 	Row store(long token) {
 		return this.transaction.execute((status) -> {
