@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import io.github.redlock.NodeResult;
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.autoconfigure.TestConnections;
+import io.github.redlock.internal.core.node.Inspectable;
 import io.github.redlock.internal.core.node.LockCommand;
 import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.core.node.LockRequest;
@@ -24,6 +25,7 @@ import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -69,6 +71,17 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 
 	private String countWrites() {
 		return ServerInfo.parse(this.jedis.info("persistence")).get("rdb_changes_since_last_save").orElseThrow();
+	}
+
+	@ParameterizedTest
+	@MethodSource("eachResource")
+	void repairDoesNotUndoForcedRelease(RequestKind kind, String revoked) {
+		LockRequest request = kind.request(1, TTL);
+		await(Votes.ask(node(), LockCommand.ACQUIRE, request));
+		Inspectable inspector = node().inspector();
+		inspector.inspectInOrder(revoked).thenCompose((state) -> inspector.revoke(revoked, state.holders())).join();
+		assertThat(await(Votes.ask(node(), LockCommand.REPAIR, request))).isInstanceOf(Vote.Held.class);
+		assertThat(valueOf(revoked)).isNull();
 	}
 
 	@Test

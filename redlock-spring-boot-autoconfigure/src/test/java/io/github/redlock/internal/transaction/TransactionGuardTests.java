@@ -180,6 +180,40 @@ class TransactionGuardTests {
 				(lock) -> bean.transaction(this::writeAndLose))));
 	}
 
+	@ParameterizedTest
+	@EnumSource
+	void reportsLossOfKeptLockInEveryMode(LockMode mode) {
+		LockOptions options = LockOptions.builder().mode(mode).build();
+		run(this.manager, (bean) -> {
+			Consumer<Runnable> call = (loss) -> bean.transaction(() -> {
+				this.redlock.run("a", options, (lock) -> write());
+				loss.run();
+			});
+			assertRolledBack(() -> call.accept(this::lose));
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> call.accept(this::wipe))
+				.matches((ex) -> !ex.isRolledBack());
+		});
+	}
+
+	@ParameterizedTest
+	@EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NEVER")
+	void callersTransactionKeepsLockUnlessMethodSuspendsIt(Propagation propagation) {
+		run(this.manager, (bean) -> bean.transaction(() -> {
+			Consumer<Runnable> method = switch (propagation) {
+				case REQUIRED -> bean::lockedTransaction;
+				case SUPPORTS -> bean::lockedSupports;
+				case MANDATORY -> bean::lockedMandatory;
+				case NESTED -> bean::lockedNested;
+				case REQUIRES_NEW -> bean::lockedRequiresNew;
+				case NOT_SUPPORTED -> bean::lockedNotSupported;
+				case NEVER -> throw new IllegalArgumentException("A transaction cannot call such a method");
+			};
+			method.accept(this::write);
+			assertThat(this.cluster.client().tryAcquire("a").isPresent())
+				.isEqualTo(propagation == Propagation.REQUIRES_NEW || propagation == Propagation.NOT_SUPPORTED);
+		}));
+	}
+
 	private static Consumer<Runnable> transactionWith(LockLossPolicy policy, Service bean) {
 		return switch (policy) {
 			case FAIL -> bean::lockedTransaction;
@@ -769,6 +803,36 @@ class TransactionGuardTests {
 		@DistributedLock("a")
 		@Transactional
 		public void lockedTransaction(Runnable body) {
+			body.run();
+		}
+
+		@DistributedLock("a")
+		@Transactional(propagation = Propagation.SUPPORTS)
+		public void lockedSupports(Runnable body) {
+			body.run();
+		}
+
+		@DistributedLock("a")
+		@Transactional(propagation = Propagation.MANDATORY)
+		public void lockedMandatory(Runnable body) {
+			body.run();
+		}
+
+		@DistributedLock("a")
+		@Transactional(propagation = Propagation.NESTED)
+		public void lockedNested(Runnable body) {
+			body.run();
+		}
+
+		@DistributedLock("a")
+		@Transactional(propagation = Propagation.REQUIRES_NEW)
+		public void lockedRequiresNew(Runnable body) {
+			body.run();
+		}
+
+		@DistributedLock("a")
+		@Transactional(propagation = Propagation.NOT_SUPPORTED)
+		public void lockedNotSupported(Runnable body) {
 			body.run();
 		}
 

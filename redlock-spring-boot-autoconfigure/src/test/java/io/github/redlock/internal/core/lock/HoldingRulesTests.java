@@ -86,6 +86,26 @@ class HoldingRulesTests {
 		assertValidityAllowsForDrift(lock);
 	}
 
+	/** A shorter request can also be a late one, or a check for missing keys. */
+	@Test
+	void shorterExtensionDoesNotShortenKeys() {
+		LockHandle lock = holdAlone(this.options);
+		lock.extend(Duration.ofSeconds(1));
+		this.redlock.close();
+		advance(Duration.ofSeconds(8));
+		assertLocked();
+	}
+
+	@Test
+	void nextLocalHolderDoesNotInheritShorterExtension() {
+		LockHandle lock = hold(this.options);
+		CompletableFuture<LockHandle> next = this.redlock.acquireAsync(this.way.resources, this.options);
+		advance(MARGIN);
+		lock.extend(Duration.ofSeconds(1)).release();
+		advance(MARGIN);
+		assertValidityAllowsForDrift(next.getNow(null));
+	}
+
 	@Test
 	void lockIsLostInTimeIfNoQuorumConfirmsRenewal() {
 		LockHandle lock = hold(this.options);
@@ -145,6 +165,17 @@ class HoldingRulesTests {
 		assertNoKeys();
 	}
 
+	@Test
+	void doesNotRepairKeyThatVanishedWhileAnotherNodeIsDown() {
+		LockHandle lock = holdAlone(this.options);
+		this.cluster.node(0).wipe();
+		this.cluster.node(1).wipe();
+		this.rival.acquire("a").release();
+		this.cluster.node(1).refuse(true);
+		advance(TTL);
+		assertLost(lock);
+	}
+
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 20 })
 	void resourcesStayLockedExactlyUntilMinimumHoldEnds(int seconds) {
@@ -152,7 +183,8 @@ class HoldingRulesTests {
 		LockHandle lock = hold(atLeast(minimum));
 		assertThat(lock.release()).isTrue();
 		assertThat(lock.isValid()).isFalse();
-		releaseCompanion();
+		// The shorter hold of another holder must not replace it.
+		releaseCompanionAfter(Duration.ofSeconds(1));
 		advance(minimum.minus(MARGIN));
 		assertLocked();
 		advance(MARGIN.multipliedBy(2));
@@ -285,8 +317,12 @@ class HoldingRulesTests {
 	}
 
 	private void releaseCompanion() {
+		releaseCompanionAfter(Duration.ZERO);
+	}
+
+	private void releaseCompanionAfter(Duration delay) {
 		if (this.companion != null) {
-			assertThat(this.companion.release()).as("the companion has kept its lock").isTrue();
+			assertThat(this.companion.releaseAfter(delay)).as("the companion has kept its lock").isTrue();
 			advance(Duration.ZERO);
 		}
 	}

@@ -256,7 +256,7 @@ public abstract class LockNodeContract {
 	}
 
 	/** Each kind of request, with each of its resources. */
-	static Stream<Arguments> eachResource() {
+	protected static Stream<Arguments> eachResource() {
 		return Stream.of(RequestKind.values())
 			.flatMap((
 					kind) -> kind.request(1, TTL).resources().stream().map((resource) -> Arguments.of(kind, resource)));

@@ -22,7 +22,8 @@ public enum RequestKind {
 
 	/** Create the request of the first or the second holder. */
 	public LockRequest request(int holder, Duration ttl) {
-		String value = "v" + holder;
+		// A value in another format would count as that of a foreign client.
+		String value = "%032x".formatted(holder);
 		return switch (this) {
 			case EXCLUSIVE -> new LockRequest(List.of("a"), value, ttl, 100);
 			case WITHOUT_TOKEN -> new LockRequest(List.of("a"), value, ttl, LockRequest.NO_TOKEN);
