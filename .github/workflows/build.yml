@@ -40,7 +40,7 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - name: Install micromamba
-        if: env.ALL_CHECKS == 'true'
+        if: matrix.java == 17
         run: |
           "$CONDA/bin/conda" create --quiet --yes --prefix "$RUNNER_TEMP/mamba" --override-channels \
             --channel conda-forge micromamba
@@ -49,5 +49,7 @@ jobs:
         run: bash .ci/run --all
       - if: env.ALL_CHECKS != 'true' && runner.os == 'Linux'
         run: ./mvnw -ntp verify -Pstyle-checks ${{ matrix.java >= 21 && '-Pvirtual-threads' || '' }}
+      - if: env.ALL_CHECKS != 'true' && matrix.java == 17
+        run: bash .ci/run --fencing
       - if: runner.os != 'Linux'
         run: ./mvnw -ntp verify
