@@ -12,7 +12,7 @@
 	<properties>
 		<maven.compiler.release>17</maven.compiler.release>
 		<project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-		<spring-boot.version>4.2.0</spring-boot.version>
+		<spring-boot.version>4.2.1</spring-boot.version>
 		<redlock.version>1.0.0-RC1</redlock.version>
 		<redlock.tests>${project.basedir}/../../redlock-spring-boot-autoconfigure</redlock.tests>
 	</properties>

@@ -40,6 +40,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests for Testcontainers and Docker Compose service connections. The services are
@@ -200,25 +201,11 @@ class ServiceConnectionTests {
 
 		@Override
 		public ConnectionPorts ports() {
-			return new ConnectionPorts() {
-
-				@Override
-				public int get(int containerPort) {
-					assertThat(containerPort).isEqualTo(6379);
-					return Service.this.port;
-				}
-
-				@Override
-				public List<Integer> getAll() {
-					return List.of(Service.this.port);
-				}
-
-				@Override
-				public List<Integer> getAll(@Nullable String protocol) {
-					return getAll();
-				}
-
-			};
+			return mock(ConnectionPorts.class, (call) -> {
+				assertThat(call.getMethod().isAnnotationPresent(Deprecated.class)).isFalse();
+				assertThat(call.getArguments()).containsExactly(6379);
+				return this.port;
+			});
 		}
 
 		@Override
