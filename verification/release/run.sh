@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Stages the release artifacts in target/staging. Then builds the application in this directory against them, with Maven
-# and with Gradle, and runs both builds on a real server.
+# and with Gradle, and runs the builds on a real server. Gradle uses the oldest and the current Spring Boot, and fails if
+# the library changes a version that Spring Boot manages.
 #
 # Usage:
 #   verification/release/run.sh [Maven option for the staging build]...
@@ -16,6 +17,10 @@ rm -rf target/staging
 ./mvnw -ntp -q deploy -Prelease,style-checks -Dmaven.test.skip -Dmaven.install.skip -pl redlock-spring-boot-starter -am "$@"
 if find target/staging -name '*-tests.jar' | grep .; then
 	echo "The test fixtures must not be published. Set test-jar.skip in the release profile." >&2
+	exit 1
+fi
+if grep -rl --include='*.pom' '<profile>' target/staging; then
+	echo "A published POM must have no profiles. Let the flatten plugin remove them." >&2
 	exit 1
 fi
 version=$(basename "$(find target/staging -type d -path '*/redlock-spring-boot-starter/*')")
@@ -43,5 +48,9 @@ cp -r "$root/target/staging/." target/repository
 	"-Dmaven.repo.local.tail=${MAVEN_REPOSITORY:-$HOME/.m2/repository}"
 run java -jar target/consumer-1.jar
 
-"${GRADLE:-gradle}" --quiet --no-daemon --project-cache-dir target/gradle-cache installDist "-PredlockVersion=$version"
-run target/gradle/install/consumer/bin/consumer
+for property in oldest.spring-boot.version spring-boot.version; do
+	boot=$(sed -n "s:.*<$property>\(.*\)</.*:\1:p" "$root/pom.xml")
+	"${GRADLE:-gradle}" --quiet --no-daemon --project-cache-dir target/gradle-cache checkManagedVersions installDist \
+		"-PredlockVersion=$version" "-PbootVersion=$boot"
+	run target/gradle/install/consumer/bin/consumer
+done
