@@ -20,8 +20,8 @@ import java.util.Optional;
  * @param resource the resource name, without the key prefix
  * @param mode {@link LockMode#READ} if all holders are readers, otherwise
  * {@link LockMode#EXCLUSIVE}
- * @param permits the number of semaphore permits in use, or 0 for an exclusive lock or a
- * read lock. The nodes do not store the size of a semaphore
+ * @param permitsInUse the number of semaphore permits in use, or 0 for an exclusive lock
+ * or a read lock. The nodes do not store the size of a semaphore
  * @param holders the number of holders, from 1 to 1,000; further holders are not reported
  * @param owners the owner of each holder, sorted. An application instance with several
  * holders appears once per holder. A holder is omitted if its lock value does not include
@@ -34,14 +34,14 @@ import java.util.Optional;
  * @see Redlock#inspect(String)
  * @see Redlock#findLocks(String, int)
  */
-public record LockInfo(String resource, LockMode mode, int permits, int holders, List<String> owners,
+public record LockInfo(String resource, LockMode mode, int permitsInUse, int holders, List<String> owners,
 		Optional<Duration> remainingTtl, int waiters) {
 
 	/**
 	 * Create a snapshot with an immutable copy of the owners.
 	 * @param resource the resource name
 	 * @param mode the lock mode
-	 * @param permits the number of semaphore permits in use
+	 * @param permitsInUse the number of semaphore permits in use
 	 * @param holders the number of holders
 	 * @param owners the owner of each holder
 	 * @param remainingTtl the time until the last holder expires

@@ -20,10 +20,10 @@ import io.github.redlock.LockInfo;
 import io.github.redlock.LockMode;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
+import io.github.redlock.RedlockStatus;
 import io.github.redlock.RedlockStatus.ElectionStatus;
 import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.RedlockStatus.WaiterStatus;
-import io.github.redlock.RedlockStatus;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.core.concurrent.Futures;
@@ -322,18 +322,18 @@ public sealed class RedlockEndpoint {
 	 *
 	 * @param resource the resource name
 	 * @param mode the lock mode
-	 * @param permits the number of semaphore permits in use
+	 * @param permitsInUse the number of semaphore permits in use
 	 * @param holders the number of holders
 	 * @param owners the owner labels of the holders, if known
 	 * @param remainingMillis the remaining TTL, or {@code null} if there is none
 	 * @param waiters the number of callers in the wait queue on the nodes
 	 */
-	public record LockInfoDescription(String resource, LockMode mode, int permits, int holders, List<String> owners,
-			@Nullable Long remainingMillis, int waiters) {
+	public record LockInfoDescription(String resource, LockMode mode, int permitsInUse, int holders,
+			List<String> owners, @Nullable Long remainingMillis, int waiters) {
 
 		static LockInfoDescription of(LockInfo lock) {
-			return new LockInfoDescription(lock.resource(), lock.mode(), lock.permits(), lock.holders(), lock.owners(),
-					lock.remainingTtl().map(Duration::toMillis).orElse(null), lock.waiters());
+			return new LockInfoDescription(lock.resource(), lock.mode(), lock.permitsInUse(), lock.holders(),
+					lock.owners(), lock.remainingTtl().map(Duration::toMillis).orElse(null), lock.waiters());
 		}
 
 	}

@@ -236,7 +236,7 @@ class OperatorViewIT {
 		assertThat(holder)
 			.contains("\"state\":\"HELD\"", "\"owner\":\"shop", ":" + ProcessHandle.current().pid() + "\"")
 			.doesNotContain(lock.value().substring(lock.value().lastIndexOf(':') + 1));
-		String info = "\"locks\":[{\"resource\":\"order:42\",\"mode\":\"EXCLUSIVE\",\"permits\":0,\"holders\":1,\"owners\":[\"shop";
+		String info = "\"locks\":[{\"resource\":\"order:42\",\"mode\":\"EXCLUSIVE\",\"permitsInUse\":0,\"holders\":1,\"owners\":[\"shop";
 		assertThat(holder).contains(info);
 		assertThat(get("/redlock/redlock/locks?prefix=order:")).contains(info, "\"truncated\":false");
 		assertThat(get("/redlock/redlock/locks?prefix=")).contains(info);

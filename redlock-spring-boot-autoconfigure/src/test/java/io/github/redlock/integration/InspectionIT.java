@@ -89,7 +89,7 @@ class InspectionIT {
 		}
 		CompletableFuture<LockHandle> waiter = other.acquireAsync("exclusive", WAITING);
 		await().untilAsserted(() -> assertThat(other.findLocks("", 10))
-			.extracting(LockInfo::resource, LockInfo::mode, LockInfo::permits, LockInfo::owners, LockInfo::waiters)
+			.extracting(LockInfo::resource, LockInfo::mode, LockInfo::permitsInUse, LockInfo::owners, LockInfo::waiters)
 			.containsExactly(tuple("exclusive", LockMode.EXCLUSIVE, 0, List.of("shop@host:1"), 1),
 					tuple("read", LockMode.READ, 0, List.of("other", "shop@host:1"), 0),
 					tuple("semaphore", LockMode.EXCLUSIVE, 2, List.of("other", "shop@host:1"), 0)));

@@ -88,7 +88,7 @@ public final class DefaultSemaphore implements DistributedSemaphore {
 	public int availablePermits() {
 		int permits = this.options.permits().orElseThrow();
 		return this.redlock.inspect(this.resource)
-			.map((info) -> (info.permits() == 0) ? 0 : Math.max(permits - info.permits(), 0))
+			.map((info) -> (info.permitsInUse() == 0) ? 0 : Math.max(permits - info.permitsInUse(), 0))
 			.orElse(permits);
 	}
 

@@ -20,9 +20,9 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.memory.InMemoryNodes;
+import io.github.redlock.internal.core.node.Inspectable;
 import io.github.redlock.internal.core.node.Inspectable.Page;
 import io.github.redlock.internal.core.node.Inspectable.State;
-import io.github.redlock.internal.core.node.Inspectable;
 import io.github.redlock.internal.core.node.LockCommand;
 import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.core.node.LockRequest;
@@ -86,7 +86,7 @@ class InspectionTests {
 		}
 		List<LockInfo> locks = this.first.findLocks("", 10);
 		assertThat(locks).extracting(LockInfo::mode).containsExactly(LockMode.READ, LockMode.EXCLUSIVE);
-		assertThat(locks).extracting(LockInfo::permits).containsExactly(0, 2);
+		assertThat(locks).extracting(LockInfo::permitsInUse).containsExactly(0, 2);
 		assertThat(locks).extracting(LockInfo::owners).containsOnly(List.of("first:1", "second:2"));
 	}
 
