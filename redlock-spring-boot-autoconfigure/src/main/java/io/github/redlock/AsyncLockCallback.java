@@ -7,6 +7,8 @@ package io.github.redlock;
 
 import java.util.concurrent.CompletionStage;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * An asynchronous callback that runs while a lock is held.
  *
@@ -14,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * @since 1.0.0
  */
 @FunctionalInterface
-public interface AsyncLockCallback<T> {
+public interface AsyncLockCallback<T extends @Nullable Object> {
 
 	/**
 	 * Start the critical section. The lock is released when the returned stage completes

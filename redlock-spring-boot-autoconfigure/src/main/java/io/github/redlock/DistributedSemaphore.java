@@ -110,7 +110,7 @@ public interface DistributedSemaphore {
 	 * @return a future that completes after the release, as described for
 	 * {@link Redlock#usingAsync(java.util.Collection, LockOptions, AsyncLockCallback)}
 	 */
-	<T> CompletableFuture<T> usingAsync(AsyncLockCallback<T> callback);
+	<T extends @Nullable Object> CompletableFuture<T> usingAsync(AsyncLockCallback<T> callback);
 
 	/**
 	 * Return the number of unused permits, for monitoring. This method queries the nodes,

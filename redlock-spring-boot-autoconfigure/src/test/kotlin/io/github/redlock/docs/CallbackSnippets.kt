@@ -9,6 +9,7 @@ import io.github.redlock.CurrentLock.unguarded
 import io.github.redlock.ReactiveCurrentLock.unguarded
 import io.github.redlock.Redlock
 import reactor.core.publisher.Mono
+import java.util.concurrent.CompletableFuture
 
 /** Compiles only if Kotlin can infer all type arguments of the callback methods. */
 fun rebuildAndCount(redlock: Redlock, reports: MutableList<String>): Int {
@@ -22,3 +23,9 @@ fun recordUnguarded(audit: MutableList<String>): Mono<String> {
 	unguarded { audit.add("blocking") }
 	return unguarded(Mono.just("reactive"))
 }
+
+/** Compiles only if the result of an asynchronous callback may be null. */
+fun findOwners(redlock: Redlock, owner: CompletableFuture<String?>): List<CompletableFuture<String?>> = listOf(
+	redlock.usingAsync<String?>("report") { owner },
+	redlock.getSemaphore("export", 2).usingAsync<String?> { owner }
+)

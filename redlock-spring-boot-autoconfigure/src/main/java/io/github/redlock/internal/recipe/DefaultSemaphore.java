@@ -80,7 +80,7 @@ public final class DefaultSemaphore implements DistributedSemaphore {
 	}
 
 	@Override
-	public <T> CompletableFuture<T> usingAsync(AsyncLockCallback<T> callback) {
+	public <T extends @Nullable Object> CompletableFuture<T> usingAsync(AsyncLockCallback<T> callback) {
 		return this.redlock.usingAsync(this.resource, this.options, callback);
 	}
 
