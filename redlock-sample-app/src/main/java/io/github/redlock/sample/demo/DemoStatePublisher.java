@@ -26,6 +26,7 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.dao.DataAccessException;
@@ -128,7 +129,8 @@ class DemoStatePublisher {
 			synchronize(localState);
 		}
 		catch (RuntimeException ex) {
-			logger.warn("Failed to refresh the demo state: {}", ex.toString());
+			logger.warn("Failed to refresh the demo state: {}",
+					NestedExceptionUtils.getMostSpecificCause(ex).toString());
 		}
 	}
 
@@ -161,7 +163,8 @@ class DemoStatePublisher {
 		catch (DataAccessException ex) {
 			databaseAvailable = false;
 			if (!this.databaseFailureLogged) {
-				logger.warn("Failed to access the database: {}", ex.getMessage());
+				logger.warn("Failed to access the database: {}",
+						NestedExceptionUtils.getMostSpecificCause(ex).toString());
 			}
 			this.databaseFailureLogged = true;
 		}

@@ -121,7 +121,7 @@ class SaleScenario {
 			Thread.currentThread().interrupt();
 		}
 		catch (RedlockException | DataAccessException ex) {
-			logger.warn("Failed to complete sale {}: {}", sale, ex.getMessage());
+			logger.warn("Failed to complete sale {}", sale, ex);
 		}
 	}
 

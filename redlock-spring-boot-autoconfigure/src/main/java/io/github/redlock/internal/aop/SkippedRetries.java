@@ -40,7 +40,7 @@ final class SkippedRetries {
 				.warn("{} has failed with {}. A retry from outside, such as by @Retryable on this method, is skipped until"
 						+ " holdAtLeast has elapsed, and looks like a success. If you need retries, put @Retryable on another"
 						+ " bean that this method calls. This warning is logged once per method", call.method(),
-						MessageValues.format(failure));
+						MessageValues.describe(failure));
 		}
 	}
 

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
+import io.github.redlock.internal.core.options.MessageValues;
 import io.github.redlock.internal.scope.FutureSection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,7 +61,7 @@ final class TaskDecorators {
 		catch (RuntimeException | Error ex) {
 			if (this.warned.compareAndSet(false, true)) {
 				logger.warn("A TaskDecorator failed, so a locked method that returns a future runs without its context."
-						+ " Further failures are not logged: {}", ex.toString());
+						+ " Further failures are not logged: {}", MessageValues.describe(ex));
 			}
 			return otherwise;
 		}

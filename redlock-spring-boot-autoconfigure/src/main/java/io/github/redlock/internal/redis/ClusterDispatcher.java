@@ -354,7 +354,7 @@ final class ClusterDispatcher implements Dispatcher {
 					+ " is unavailable, so its resources cannot be locked on this node: "
 					+ failure.error().getMessage();
 			if (this.error == null) {
-				logger.warn("Redis node {}: {}", ClusterDispatcher.this.node, message);
+				logger.warn("Redis node {}: {}{}", ClusterDispatcher.this.node, message, failure.quoteReply());
 			}
 			this.error = new ConnectionFailure(message, failure.error());
 			requestRefresh();

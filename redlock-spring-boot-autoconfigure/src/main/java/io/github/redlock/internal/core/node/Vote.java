@@ -135,6 +135,15 @@ public sealed interface Vote {
 		}
 
 		/**
+		 * Return the server's own error in parentheses, or an empty string. It names
+		 * details for the log, such as the denied command.
+		 */
+		public String quoteReply() {
+			Throwable reply = isUnanswered() ? null : this.error.getCause();
+			return (reply != null) ? " (" + reply.getMessage() + ")" : "";
+		}
+
+		/**
 		 * Describe an error of a node. Nodes report errors whose message is written for
 		 * operators, and attach the exception of the driver as the cause.
 		 */

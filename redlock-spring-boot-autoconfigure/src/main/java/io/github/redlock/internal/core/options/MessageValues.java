@@ -8,12 +8,19 @@ package io.github.redlock.internal.core.options;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
 
 import io.github.redlock.internal.core.node.ResourceList;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the values that appear in log and exception messages. */
 public final class MessageValues {
+
+	private static final Pattern URLS = Pattern.compile("\\b(jdbc:|\\w+://)\\S+");
+
+	/** Ends the search for a root cause if the causes form a cycle. */
+	private static final int MAX_CAUSES = 100;
 
 	private MessageValues() {
 	}
@@ -43,6 +50,26 @@ public final class MessageValues {
 		}
 		return (seconds % 86_400 == 0) ? duration.toDays() + "d"
 				: (seconds % 3600 == 0) ? duration.toHours() + "h" : duration.toMinutes() + "m";
+	}
+
+	/**
+	 * Describe an exception and its root cause, for a log message without a stack trace.
+	 * A wrapper alone can mislead. For example, Spring reports a missing privilege as
+	 * "bad SQL grammar".
+	 * <p>
+	 * URLs are hidden, because they can contain passwords. Only the first line of the
+	 * cause is added, because a database can list the values of a row in the others.
+	 */
+	public static String describe(Throwable error) {
+		Throwable root = error;
+		for (int i = 0; i < MAX_CAUSES && root.getCause() != null; i++) {
+			root = root.getCause();
+		}
+		String text = error.toString();
+		if (!text.contains(Objects.requireNonNullElseGet(root.getMessage(), root::toString))) {
+			text += "; caused by " + root.toString().lines().findFirst().orElse("");
+		}
+		return URLS.matcher(text).replaceAll("<URL>").replaceAll("\\R|\\p{Cc}", " ");
 	}
 
 }

@@ -285,10 +285,8 @@ public final class NodeHealth {
 	private void logUnavailable(Vote.Failed failure, boolean changed) {
 		String reason = failure.describe();
 		if (this.loggedReasons.size() < MAX_REASONS && this.loggedReasons.add(reason)) {
-			// A server's own error names details such as the denied command.
-			Throwable reply = failure.isUnanswered() ? null : failure.error().getCause();
-			logger.warn("Redis node {} is unavailable: {}{}. {}.", this.node, reason,
-					(reply != null) ? " (" + reply.getMessage() + ")" : "", this.quorum);
+			logger.warn("Redis node {} is unavailable: {}{}. {}.", this.node, reason, failure.quoteReply(),
+					this.quorum);
 		}
 		if (changed) {
 			logger.debug("Redis node {} has become unavailable", this.node, failure.error());

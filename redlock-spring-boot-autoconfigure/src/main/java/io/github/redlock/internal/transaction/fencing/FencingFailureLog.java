@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
+import io.github.redlock.internal.core.options.MessageValues;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +49,7 @@ final class FencingFailureLog {
 			return;
 		}
 		int earlier = limit.omitted.getAndSet(0);
-		logger.warn("Failed to fence a transaction, which will be rolled back: {}{}", failure.toString(),
+		logger.warn("Failed to fence a transaction, which will be rolled back: {}{}", MessageValues.describe(failure),
 				(earlier > 0) ? " (" + earlier + " similar failures were not logged)" : "");
 	}
 

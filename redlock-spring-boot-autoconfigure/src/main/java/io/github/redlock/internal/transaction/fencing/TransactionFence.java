@@ -596,7 +596,7 @@ public final class TransactionFence {
 			catch (DataAccessException | SQLException ex) {
 				logger.warn(
 						"Failed to record an inner transaction in the fencing table. A transaction that has read its data before acquiring the lock may overwrite that update: {}",
-						ex.toString());
+						MessageValues.describe(ex));
 			}
 		}
 	}

@@ -271,6 +271,23 @@ class TransactionFenceTests {
 		assertThat(time.scheduled()).isOne();
 	}
 
+	@Test
+	void warningsNameErrorOfDatabase() {
+		RuntimeException denied = new BadSqlGrammarException("", "", new SQLException("permission denied"));
+		VirtualTime time = new VirtualTime();
+		TransactionTemplate transaction = spy(this.dialect.readCommitted(this.dataSource));
+		willReturn(transaction).given(this.dialect).readCommitted(any());
+		willThrow(denied).given(transaction).execute(any());
+		this.jdbc.update("INSERT INTO redlock_fence VALUES ('old', 1, 1)");
+		FencingTableCleanup cleanup = new FencingTableCleanup(this.table, Duration.ofDays(1), time);
+		assertThat(LogCapture.during(() -> {
+			cleanup.start();
+			cleanup.schedule();
+			time.advance(Duration.ofHours(1));
+			new FencingFailureLog(time::nanoTime).log(denied);
+		})).hasSize(3).allMatch((line) -> line.contains("permission denied"));
+	}
+
 	private void commit() {
 		transaction(TransactionFence::verifyRows);
 	}
