@@ -16,7 +16,7 @@ import io.github.redlock.internal.scope.ThreadScopes;
  * {@link java.util.concurrent.locks.Lock}. <pre class="code">
  * &#64;DistributedLock(name = "seat", key = "#id")
  * public void book(long id) {
- *     seats.book(id, CurrentLock.get().fencingToken());
+ *     this.seats.book(id, CurrentLock.get().fencingToken());
  * }
  * </pre>
  * <p>

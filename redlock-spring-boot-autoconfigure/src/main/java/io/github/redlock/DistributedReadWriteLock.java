@@ -8,8 +8,21 @@ package io.github.redlock;
 import java.util.concurrent.locks.ReadWriteLock;
 
 /**
- * A fair {@link ReadWriteLock} that is shared by all instances of an application.
- * Instances are thread-safe.
+ * A fair {@link ReadWriteLock} that admits either any number of readers or one writer,
+ * across all instances of an application. Use it for data that is read often and replaced
+ * rarely. <pre class="code">
+ * Lock lock = redlock.getReadWriteLock("report").readLock();
+ * lock.lock();
+ * try {
+ *     reports.print();
+ * }
+ * finally {
+ *     lock.unlock();
+ * }
+ * </pre>
+ * <p>
+ * Readers that arrive after a waiting writer wait behind it, so that they cannot keep it
+ * out forever. Instances are thread-safe.
  * <p>
  * Applications do not implement this interface, and a minor release can add methods to
  * it.

@@ -9,12 +9,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A reentrant {@link Lock} that is shared by all instances of an application. Instances
- * are thread-safe.
+ * A reentrant {@link Lock} that lets one thread at a time run some work, across all
+ * instances of an application. Use it for code that expects a {@code Lock}, or that
+ * cannot pass its work as a callback to {@link Redlock#run(String, LockRunnable)}.
+ * <pre class="code">
+ * Lock lock = redlock.getLock("report");
+ * lock.lock();
+ * try {
+ *     reports.rebuild();
+ * }
+ * finally {
+ *     lock.unlock();
+ * }
+ * </pre>
  * <p>
- * With the fencing table, a fenced lock must be unlocked even if it has expired. Until
- * then, read-write transactions and reentry on its thread throw a
- * {@link LockLostException}.
+ * The lock is renewed until it is unlocked, and expires after its TTL if the process
+ * dies. If it was lost in the meantime, {@code unlock()} throws a
+ * {@link LockLostException}. Instances are thread-safe.
  * <p>
  * With the fencing table, do not leave a fenced lock locked when a {@code REQUIRES_NEW}
  * or {@code NOT_SUPPORTED} method returns to a read-write transaction that does not hold
@@ -32,7 +43,9 @@ public interface DistributedReentrantLock extends Lock {
 	/**
 	 * Acquire the lock like {@link #lock()}, but for a fixed lease. A reentrant call
 	 * keeps the lease of the outermost call. A TTL under {@code redlock.locks} replaces
-	 * the lease. Unlock the lock even if its lease has ended.
+	 * the lease. Unlock the lock even if its lease has ended. Until then, if the lock
+	 * uses the fencing table, read-write transactions and reentry on its thread throw a
+	 * {@link LockLostException}.
 	 * <p>
 	 * If the lock is unlocked in time but its transaction still keeps it, the lock is
 	 * renewed until that transaction completes or {@link LockOptions.Builder#maxHold

@@ -14,9 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A semaphore that limits the number of concurrent holders across all instances.
  * <pre>{@code
- * try (LockHandle permit = redlock.getSemaphore("partner", 5).acquire()) {
- *     partner.call();
- * }
+ * redlock.getSemaphore("partner", 5).run((permit) -> partner.call());
  * }</pre>
  * <p>
  * Each acquisition takes a separate permit, even if the calling thread already holds a

@@ -8,9 +8,20 @@ package io.github.redlock;
 import io.github.redlock.event.RedlockEvent;
 
 /**
- * Receives {@link RedlockEvent events} about locks and nodes. Declare a listener as a
- * bean, or register it with the builder. In a Spring application, an
- * {@code @EventListener} method can receive the same events.
+ * Receives {@link RedlockEvent events} about locks and nodes, for example to raise an
+ * alert. Declare a listener as a bean, or register it with the builder.
+ * <pre class="code">
+ * &#64;Bean
+ * RedlockListener lossAlert(Alerts alerts) {
+ *     return (event) -&gt; {
+ *         if (event instanceof LockLostEvent lost) {
+ *             alerts.send("Lost " + lost.resources());
+ *         }
+ *     };
+ * }
+ * </pre>
+ * <p>
+ * In a Spring application, an {@code @EventListener} method can receive the same events.
  * <p>
  * A listener receives the events of one {@link Redlock} sequentially and in order, on a
  * callback thread. A listener may block without delaying locks or other listeners. A

@@ -28,7 +28,12 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 
 /**
  * A ShedLock {@code LockProvider} that backs {@code @SchedulerLock} with a quorum of
- * Redis nodes. Declare {@code new RedlockLockProvider(redlock)} as a bean to use it.
+ * Redis nodes, so that existing tasks can keep their annotations. <pre class="code">
+ * &#64;Bean
+ * LockProvider lockProvider(Redlock redlock) {
+ *     return new RedlockLockProvider(redlock);
+ * }
+ * </pre>
  * <p>
  * {@code lockAtMostFor} and {@code lockAtLeastFor} have the same meaning as with other
  * ShedLock providers. Locks are not renewed unless you wrap this provider in ShedLock's

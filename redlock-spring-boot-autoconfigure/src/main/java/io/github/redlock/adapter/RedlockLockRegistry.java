@@ -22,7 +22,12 @@ import org.springframework.util.ClassUtils;
 
 /**
  * A Spring Integration {@link LockRegistry} for leader election, aggregators and other
- * components: {@code new RedlockLockRegistry(redlock, "orders")}.
+ * components. <pre class="code">
+ * &#64;Bean
+ * RedlockLockRegistry lockRegistry(Redlock redlock) {
+ *     return new RedlockLockRegistry(redlock, "orders");
+ * }
+ * </pre>
  * <p>
  * The locks of this registry behave like those from {@link Redlock#getLock(String)} and
  * are renewed until they are unlocked. With Spring Integration 7, the locks also

@@ -16,9 +16,11 @@ import org.springframework.core.annotation.AliasFor;
 /**
  * Indicates that only one instance runs a scheduled task at each scheduled time. The
  * other instances skip that execution. <pre class="code">
- * &#64;Scheduled(cron = "0 0 3 * * *")
+ * &#64;Scheduled(cron = "0 0 3 * * *", zone = "UTC")
  * &#64;ScheduledLock(name = "nightly-report")
- * public void report() { ... }
+ * public void createReport() {
+ *     this.reports.create();
+ * }
  * </pre>
  * <p>
  * Within the execution of a cron task, a call first reserves its resources for the latest

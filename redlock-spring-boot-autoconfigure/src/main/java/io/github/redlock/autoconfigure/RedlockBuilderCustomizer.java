@@ -8,10 +8,16 @@ package io.github.redlock.autoconfigure;
 import io.github.redlock.Redlock;
 
 /**
- * Callback interface that beans can implement to customize the builder of each
- * auto-configured {@link Redlock}. Customizers are called in order, after the properties
- * have been applied. A customizer must not change the name of the node set or call
- * {@code build()}.
+ * Customizes the builder of each auto-configured {@link Redlock}, for settings that have
+ * no property. <pre class="code">
+ * &#64;Bean
+ * RedlockBuilderCustomizer callbackThreads(&#64;Qualifier("callbacks") Executor executor) {
+ *     return (set, builder) -&gt; builder.callbackExecutor(executor);
+ * }
+ * </pre>
+ * <p>
+ * Customizers are called in order, after the properties have been applied. A customizer
+ * must not change the name of the node set or call {@code build()}.
  *
  * @since 1.0.0
  */

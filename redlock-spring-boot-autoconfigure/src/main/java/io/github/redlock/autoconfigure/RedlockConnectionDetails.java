@@ -14,10 +14,16 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.util.Assert;
 
 /**
- * Details required to connect to the Redis nodes. By default, the details are read from
- * {@code redlock.nodes}. Define a bean of this type to supply the details
- * programmatically, for example to rotate passwords. Testcontainers and Docker Compose
- * service connections provide such beans automatically.
+ * Supplies the addresses and credentials of the Redis nodes. By default, they are read
+ * from {@code redlock.nodes}. Define a bean of this type to supply them programmatically,
+ * for example to rotate passwords. <pre class="code">
+ * &#64;Bean
+ * RedlockConnectionDetails lockNodes(Vault vault) {
+ *     return () -&gt; List.of(RedlockConnectionDetails.Node.of("redis1", 6379, "locker", vault.password()));
+ * }
+ * </pre>
+ * <p>
+ * Testcontainers and Docker Compose service connections provide such beans automatically.
  *
  * @since 1.0.0
  */

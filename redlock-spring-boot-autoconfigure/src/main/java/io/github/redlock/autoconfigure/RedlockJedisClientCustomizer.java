@@ -8,9 +8,17 @@ package io.github.redlock.autoconfigure;
 import redis.clients.jedis.DefaultJedisClientConfig;
 
 /**
- * Customizes the Jedis client of a node after the properties have been applied. The
- * customizer is called on an I/O thread each time a connection is opened, including
- * connections to Sentinels. Implementations must be thread-safe.
+ * Customizes the Jedis client of a node, for settings that have no property.
+ * <pre class="code">
+ * &#64;Bean
+ * RedlockJedisClientCustomizer jedisClientName() {
+ *     return (set, node, builder) -&gt; builder.clientName("shop-locks");
+ * }
+ * </pre>
+ * <p>
+ * The customizer is called after the properties have been applied, on an I/O thread, each
+ * time a connection is opened, including connections to Sentinels. Implementations must
+ * be thread-safe.
  *
  * @since 1.0.0
  */

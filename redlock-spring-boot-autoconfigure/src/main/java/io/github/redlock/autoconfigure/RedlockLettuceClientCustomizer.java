@@ -8,9 +8,16 @@ package io.github.redlock.autoconfigure;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 
 /**
- * Customizes the Lettuce client of a node after the properties have been applied. The
- * customizer is called on an I/O thread each time a connection is opened. Implementations
- * must be thread-safe.
+ * Customizes the Lettuce client of a node, for settings that have no property.
+ * <pre class="code">
+ * &#64;Bean
+ * RedlockLettuceClientCustomizer lettuceClientName() {
+ *     return (set, node, builder) -&gt; builder.clientName("shop-locks");
+ * }
+ * </pre>
+ * <p>
+ * The customizer is called after the properties have been applied, on an I/O thread, each
+ * time a connection is opened. Implementations must be thread-safe.
  *
  * @since 1.0.0
  */

@@ -21,9 +21,10 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  * Enables in-memory locks in a test, so that no Redis server is needed. Test slices such
  * as {@code @WebMvcTest} and {@code @DataJpaTest} need this annotation, because they
  * would otherwise run annotated methods without a lock. <pre class="code">
- * &#64;WebMvcTest(OrderController.class)
+ * &#64;WebMvcTest(PaymentController.class)
  * &#64;AutoConfigureRedlock
- * class OrderControllerTests { ... }
+ * class PaymentControllerTests {
+ * }
  * </pre>
  * <p>
  * With {@code @SpringBootTest}, this annotation is equivalent to setting

@@ -23,6 +23,8 @@ import io.github.redlock.docs.Document.Block;
 import org.junit.jupiter.api.Test;
 import org.xml.sax.InputSource;
 
+import org.springframework.web.util.HtmlUtils;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,6 +43,9 @@ class DocumentSnippetTests {
 	private static final Set<String> UNCHECKED = Set.of("", "text", "sh", "mermaid", "groovy");
 
 	private static final Pattern IMPORT = Pattern.compile("^(package|import) .*$", Pattern.MULTILINE);
+
+	private static final Pattern JAVADOC_EXAMPLE = Pattern.compile("<pre[^>]*>(?:\\{@code(.*?)}|(.*?))</pre>",
+			Pattern.DOTALL);
 
 	private static final List<Block> BLOCKS = Document.userDocumentation()
 		.stream()
@@ -91,6 +96,23 @@ class DocumentSnippetTests {
 		assertThat(blocks("java")).hasSizeGreaterThan(10)
 			.filteredOn((block) -> sources.stream().noneMatch(containsSnippet(block.text())))
 			.as("Java blocks that no test source contains together with their imports")
+			.isEmpty();
+	}
+
+	@Test
+	void everyExampleOfPublicJavadocIsCompiled() {
+		List<String> sources = files(".java", Path.of("src/test/java/io/github/redlock/docs"),
+				Path.of("src/test/java/com/example"))
+			.map(DocumentSnippetTests::normalize)
+			.toList();
+		Stream<String> examples = files(".java", Path.of("src/main/java"))
+			.filter((source) -> !source.contains("package io.github.redlock.internal"))
+			.flatMap((source) -> JAVADOC_EXAMPLE.matcher(source).results())
+			.map((match) -> (match.group(1) != null) ? match.group(1) : HtmlUtils.htmlUnescape(match.group(2)))
+			.map((example) -> example.replaceAll("\\R\\s*\\*", "\n"));
+		assertThat(examples).hasSizeGreaterThan(15)
+			.filteredOn((example) -> sources.stream().noneMatch(containsSnippet(example)))
+			.as("Javadoc examples that no test source contains")
 			.isEmpty();
 	}
 
