@@ -52,6 +52,9 @@ final class LockRepair {
 
 	private static final long MAX_DELAY_NANOS = Duration.ofSeconds(5).toNanos();
 
+	/** How often a lock that has skipped a node looks whether it has caught up. */
+	private static final long BACKLOG_POLL_NANOS = Duration.ofMillis(100).toNanos();
+
 	private final Object monitor;
 
 	private final NodeGroup nodes;
@@ -123,10 +126,14 @@ final class LockRepair {
 
 	/** Return whether a node may no longer have the keys that it has confirmed. */
 	private boolean mayHaveLostKeys(int node, VotingRound round) {
-		VotingRound confirmation = this.repairs.getOrDefault(node, Objects.requireNonNull(this.lastRenewal));
+		VotingRound confirmation = latestRoundOf(node);
 		Vote vote = round.voteOf(node);
 		return confirmation.voteOf(node) instanceof Vote.Granted && ((vote instanceof Vote.Failed)
 				? this.nodes.members.get(node).node.mayLoseKeys() : !(vote instanceof Vote.Granted));
+	}
+
+	private VotingRound latestRoundOf(int node) {
+		return this.repairs.getOrDefault(node, Objects.requireNonNull(this.lastRenewal));
 	}
 
 	private IntStream nodeIndexes() {
@@ -151,6 +158,24 @@ final class LockRepair {
 		else if (vote instanceof Vote.Held || vote instanceof Vote.Taken) {
 			later(0, this::scheduleCheck);
 		}
+		else if (vote instanceof Vote.Failed && this.nodes.members.get(node).wasSkippedIn(round)) {
+			checkWhenCaughtUp(round, node);
+		}
+	}
+
+	/**
+	 * Wait until a skipped node has caught up, because an earlier check would only add to
+	 * the load of the others. A later round that skips the node takes over.
+	 */
+	private void checkWhenCaughtUp(VotingRound skipped, int node) {
+		later(BACKLOG_POLL_NANOS, () -> {
+			if (this.nodes.members.get(node).hasCaughtUp()) {
+				scheduleCheck();
+			}
+			else if (skipped.equals(latestRoundOf(node))) {
+				checkWhenCaughtUp(skipped, node);
+			}
+		});
 	}
 
 	/** Schedule a check for missing keys. The delay doubles with each check. */

@@ -39,7 +39,7 @@ final class Backlog {
 
 	private static final Logger logger = BackgroundLogger.of(Backlog.class);
 
-	private static final Vote SKIPPED = new Vote.Failed(FailureReason.DOWN,
+	static final Vote SKIPPED = new Vote.Failed(FailureReason.DOWN,
 			new IllegalStateException("skipped, because it has too many unanswered requests"));
 
 	private final String node;
@@ -70,6 +70,15 @@ final class Backlog {
 
 	boolean isFull() {
 		return size() >= MAX_ATTEMPTS;
+	}
+
+	/**
+	 * Return whether the node has room for the keys that it has missed. Under constant
+	 * load, each reply takes the backlog just below its limit, and repairs at those
+	 * moments would double the node's queue.
+	 */
+	boolean hasCaughtUp() {
+		return size() < MAX_ATTEMPTS / 2;
 	}
 
 	/**

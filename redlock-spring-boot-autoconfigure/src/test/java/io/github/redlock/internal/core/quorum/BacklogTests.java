@@ -82,6 +82,39 @@ class BacklogTests {
 		assertThat(this.slow.valueOf("b")).isNotNull();
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void skippedLockSurvivesFailureOfAnotherNodeSoonAfterCatchingUp(boolean extendedWhileBehind) {
+		fillBacklog();
+		LockHandle lock = this.redlock.acquire("a");
+		if (extendedWhileBehind) {
+			lock.extend();
+		}
+		this.time.advance(SLOW.plusMillis(200));
+		this.nodes.get(0).delete("a");
+		assertThat(lock.extend().release()).isTrue();
+	}
+
+	@Test
+	void skippedLockCostsOtherNodesNothingWhileNodeIsBehind() {
+		// The reply to this attempt frees one place in the middle of the wait.
+		this.slow.roundTrip = SLOW.dividedBy(2);
+		this.redlock.acquire("load").release();
+		fillBacklog();
+		this.redlock.acquire("a");
+		this.time.advance(SLOW.minusMillis(1));
+		assertThat(this.nodes.get(0).log()).endsWith("acquire [a]");
+	}
+
+	@Test
+	void catchingUpDoesNotRestoreLostLock() {
+		fillBacklog();
+		this.redlock.acquire("a");
+		this.nodes.get(0).delete("a");
+		this.time.advance(SLOW.multipliedBy(2));
+		assertThat(this.slow.valueOf("a")).isNull();
+	}
+
 	@Test
 	void warnsOncePerMinute() {
 		for (int expected : List.of(1, 0, 1)) {
