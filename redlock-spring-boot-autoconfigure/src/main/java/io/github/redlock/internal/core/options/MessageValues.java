@@ -22,6 +22,12 @@ public final class MessageValues {
 	/** Ends the search for a root cause if the causes form a cycle. */
 	private static final int MAX_CAUSES = 100;
 
+	/** The characters kept from the start of a long error, which names the problem. */
+	private static final int HEAD_LENGTH = 300;
+
+	/** The characters kept from its end, where the library's errors give their advice. */
+	private static final int TAIL_LENGTH = 700;
+
 	private MessageValues() {
 	}
 
@@ -58,18 +64,30 @@ public final class MessageValues {
 	 * "bad SQL grammar".
 	 * <p>
 	 * URLs are hidden, because they can contain passwords. Only the first line of the
-	 * cause is added, because a database can list the values of a row in the others.
+	 * cause is shown, even if the wrapper repeats it, because a database can list the
+	 * values of a row in the others. The wrapper and the cause are shortened separately,
+	 * so that a long wrapper cannot hide its cause.
 	 */
 	public static String describe(Throwable error) {
-		Throwable root = error;
+		Throwable root = error.getCause();
+		if (root == null) {
+			return shorten(error.toString());
+		}
 		for (int i = 0; i < MAX_CAUSES && root.getCause() != null; i++) {
 			root = root.getCause();
 		}
-		String text = error.toString();
-		if (!text.contains(Objects.requireNonNullElseGet(root.getMessage(), root::toString))) {
-			text += "; caused by " + root.toString().lines().findFirst().orElse("");
-		}
-		return URLS.matcher(text).replaceAll("<URL>").replaceAll("\\R|\\p{Cc}", " ");
+		String reason = Objects.requireNonNullElseGet(root.getMessage(), root::toString).strip();
+		String summary = reason.lines().findFirst().orElse("");
+		String text = shorten(error.toString().replace(reason, summary));
+		return text.contains(shorten(summary)) ? text
+				: text + "; caused by " + shorten(root.toString().replace(reason, summary));
+	}
+
+	/** Reduce a text to one line of limited length without URLs. */
+	private static String shorten(String text) {
+		String line = URLS.matcher(text).replaceAll("<URL>").replaceAll("\\R|\\p{Cc}", " ");
+		return (line.length() <= HEAD_LENGTH + TAIL_LENGTH) ? line
+				: line.substring(0, HEAD_LENGTH) + "..." + line.substring(line.length() - TAIL_LENGTH);
 	}
 
 }

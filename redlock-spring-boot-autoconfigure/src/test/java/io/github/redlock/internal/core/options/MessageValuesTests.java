@@ -38,6 +38,31 @@ class MessageValuesTests {
 	}
 
 	@Test
+	void omitsDetailsOfCauseThatWrapperRepeats() {
+		SQLException cause = new SQLException("denied\n  Detail: values of a row");
+		assertThat(MessageValues.describe(new RuntimeException("[" + cause.getMessage() + "] Grant it", cause)))
+			.endsWith("[denied] Grant it");
+	}
+
+	@Test
+	void keepsProblemAndAdviceAroundLongListOfResources() {
+		String advice = " Do not retry.".repeat(45);
+		assertThat(MessageValues.describe(new RuntimeException("Failed:\nlocks " + "order:1 ".repeat(1000) + advice)))
+			.hasSizeLessThan(1100)
+			.contains("Failed: locks")
+			.endsWith(advice);
+	}
+
+	@Test
+	void shortensLongMessagesWithoutLosingCause() {
+		String body = "x ".repeat(100_000);
+		assertThat(MessageValues.describe(new RuntimeException(body + "denied" + body, new SQLException("denied"))))
+			.hasSizeLessThan(2100)
+			.endsWith("denied");
+		assertThat(describe(new SQLException(body))).hasSizeLessThan(2100);
+	}
+
+	@Test
 	void namesTypeOfCauseWithoutMessage() {
 		assertThat(describe(new TimeoutException())).endsWith("TimeoutException");
 	}
