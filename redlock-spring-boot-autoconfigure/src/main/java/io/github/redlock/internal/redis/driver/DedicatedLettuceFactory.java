@@ -29,12 +29,15 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
  * round trips of the handshake, so it gives up on a healthy server if this process is
  * slow. This factory lengthens that timer, and adds a {@link SilenceTimeout} to the
  * channel.
+ * <p>
+ * Automatic reconnection is disabled, because a restarted server must be checked before
+ * it is used again.
  */
 public final class DedicatedLettuceFactory extends LettuceConnectionFactory {
 
 	/**
 	 * Added to Lettuce's own timeout, which then only ends a wait that does not depend on
-	 * the server, such as for a credentials provider that hangs.
+	 * the server, such as for the credentials of a handshake.
 	 */
 	private static final Duration MAX_LOCAL_DELAY = Duration.ofSeconds(30);
 
@@ -54,6 +57,7 @@ public final class DedicatedLettuceFactory extends LettuceConnectionFactory {
 		ClientOptions options = given.getClientOptions()
 			.map(ClientOptions::mutate)
 			.orElseGet(ClientOptions::builder)
+			.autoReconnect(false)
 			.disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
 			.build();
 		Optional<ClientResources> shared = given.getClientResources();

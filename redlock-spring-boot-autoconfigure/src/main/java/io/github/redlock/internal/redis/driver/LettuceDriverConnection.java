@@ -167,7 +167,6 @@ final class LettuceDriverConnection extends SpringDataConnection {
 			.commandTimeout(connectTimeout)
 			.shutdownQuietPeriod(Duration.ZERO)
 			.clientOptions(options.mutate()
-				.autoReconnect(false)
 				.sslOptions((name != null)
 						? ssl.mutate().sslParameters(() -> name.addTo(ssl.createSSLParameters())).build() : ssl)
 				.timeoutOptions(TimeoutOptions.create())

@@ -119,6 +119,13 @@ class DedicatedLettuceFactoryIT {
 
 	@ParameterizedTest
 	@EnumSource
+	void optionsOfApplicationDoNotEnableReconnection(Origin origin) {
+		assertThat(connect(origin, (settings) -> settings.clientOptions(ClientOptions.create())).reconnectsSilently())
+			.isFalse();
+	}
+
+	@ParameterizedTest
+	@EnumSource
 	void resourcesOfApplicationAreUsedAndSurvive(Origin origin) {
 		NettyCustomizer customizer = mock(NettyCustomizer.class);
 		ClientResources resources = create(ClientResources.builder().nettyCustomizer(customizer));
