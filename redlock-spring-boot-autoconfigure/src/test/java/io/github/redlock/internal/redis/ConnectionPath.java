@@ -5,7 +5,6 @@
 
 package io.github.redlock.internal.redis;
 
-import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +21,9 @@ import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.internal.redis.NodeSettings.Topology;
 import io.github.redlock.support.RedisSentinel;
+import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.SslOptions;
+import io.lettuce.core.StaticCredentialsProvider;
 import io.lettuce.core.cluster.ClusterClientOptions;
 
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
@@ -40,7 +41,10 @@ import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration.LettuceClientConfigurationBuilder;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.RedisCredentialsProviderFactory;
+import org.springframework.util.Assert;
 import org.springframework.util.function.ThrowingConsumer;
 
 /**
@@ -144,8 +148,14 @@ record ConnectionPath(ClientType driver, Topology topology, Source source) {
 		return switch (this.driver) {
 			case JEDIS -> jedisFactory(servers,
 					settings.tls ? jedisWithTls(bundle) : JedisClientConfiguration.defaultConfiguration());
-			case LETTUCE -> new LettuceConnectionFactory(servers,
-					settings.tls ? lettuceWithTls(bundle) : LettuceClientConfiguration.defaultConfiguration());
+			case LETTUCE -> {
+				LettuceClientConfigurationBuilder client = settings.tls ? lettuceWithTls(bundle)
+						: LettuceClientConfiguration.builder();
+				if (settings.credentialsProvider) {
+					client.redisCredentialsProviderFactory(new Credentials(this.topology));
+				}
+				yield new LettuceConnectionFactory(servers, client.build());
+			}
 		};
 	}
 
@@ -155,13 +165,13 @@ record ConnectionPath(ClientType driver, Topology topology, Source source) {
 			case SENTINEL -> {
 				var sentinels = new RedisSentinelConfiguration(RedisSentinel.MASTER, Set.of(settings.address()));
 				sentinels.setSentinelUsername(Settings.SENTINEL_USER);
-				sentinels.setSentinelPassword(Settings.SENTINEL_PASSWORD);
+				sentinels.setSentinelPassword(settings.credentialsProvider ? "outdated" : Settings.SENTINEL_PASSWORD);
 				yield sentinels;
 			}
 			case CLUSTER -> new RedisClusterConfiguration(List.of(settings.address()));
 		};
 		((WithAuthentication) servers).setUsername(Settings.USER);
-		((WithAuthentication) servers).setPassword(Settings.PASSWORD);
+		((WithAuthentication) servers).setPassword(settings.credentialsProvider ? "outdated" : Settings.PASSWORD);
 		if (servers instanceof RedisConfiguration.WithDatabaseIndex indexed) {
 			indexed.setDatabase(settings.database);
 		}
@@ -192,7 +202,7 @@ record ConnectionPath(ClientType driver, Topology topology, Source source) {
 			.build();
 	}
 
-	private static LettuceClientConfiguration lettuceWithTls(SslBundle bundle) {
+	private static LettuceClientConfigurationBuilder lettuceWithTls(SslBundle bundle) {
 		SslOptions.Builder ssl = SslOptions.builder()
 			.keyManager(bundle.getManagers().getKeyManagerFactory())
 			.trustManager(bundle.getManagers().getTrustManagerFactory());
@@ -201,12 +211,29 @@ record ConnectionPath(ClientType driver, Topology topology, Source source) {
 		return LettuceClientConfiguration.builder()
 			.clientOptions(ClusterClientOptions.builder().sslOptions(ssl.build()).build())
 			.useSsl()
-			.build();
+			.and();
 	}
 
 	@Override
 	public String toString() {
 		return this.driver + " " + this.topology + " " + this.source;
+	}
+
+	private record Credentials(Topology topology) implements RedisCredentialsProviderFactory {
+
+		@Override
+		public RedisCredentialsProvider createCredentialsProvider(RedisConfiguration server) {
+			// A provider can choose its credentials by the name of the master.
+			Assert.state(this.topology != Topology.SENTINEL || server instanceof RedisSentinelConfiguration,
+					"The provider must receive the Sentinel configuration");
+			return new StaticCredentialsProvider(Settings.USER, Settings.PASSWORD.toCharArray());
+		}
+
+		@Override
+		public RedisCredentialsProvider createSentinelCredentialsProvider(RedisSentinelConfiguration sentinels) {
+			return new StaticCredentialsProvider(Settings.SENTINEL_USER, Settings.SENTINEL_PASSWORD.toCharArray());
+		}
+
 	}
 
 	/** Where the settings of the node come from. */
@@ -239,6 +266,8 @@ record ConnectionPath(ClientType driver, Topology topology, Source source) {
 
 		private int database;
 
+		private boolean credentialsProvider;
+
 		private boolean tls;
 
 		private SslBundle bundle;
@@ -258,6 +287,12 @@ record ConnectionPath(ClientType driver, Topology topology, Source source) {
 		Settings tls(SslBundle bundle) {
 			this.tls = true;
 			this.bundle = bundle;
+			return this;
+		}
+
+		/** Let only the provider of a Lettuce factory know the passwords. */
+		Settings credentialsProvider() {
+			this.credentialsProvider = true;
 			return this;
 		}
 

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import io.github.redlock.LockHandle;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
+import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.internal.redis.ConnectionPath.Settings;
 import io.github.redlock.internal.redis.ConnectionPath.Source;
 import io.github.redlock.internal.redis.NodeSettings.Topology;
@@ -33,10 +34,12 @@ import io.github.redlock.support.SentinelProcess;
 import io.github.redlock.support.TlsServers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.params.ClientKillParams;
@@ -134,6 +137,26 @@ class ConnectionRulesIT {
 					assertThat(master.get("redlock:shop:a")).isEqualTo(lock.value());
 				}
 			});
+	}
+
+	@Test
+	void prefixOfNodeSetOverridesGlobalPrefix() {
+		ConnectionPath path = new ConnectionPath(ClientType.JEDIS, Topology.DIRECT, Source.NODE_SET);
+		path.run(this.plain.settings(path)
+			.global("key-prefix", Redlock.Builder::keyPrefix, "redlock:shop:")
+			.global("sets.other.key-prefix", Redlock.Builder::keyPrefix, "redlock:warehouse:"), (redlock) -> {
+				try (LockHandle lock = redlock.acquire("a"); Jedis master = this.plain.master(path).connect()) {
+					assertThat(master.get("redlock:warehouse:a")).isEqualTo(lock.value());
+				}
+			});
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void logsInWithCredentialsProviderOfLettuce(Topology topology) {
+		ConnectionPath path = new ConnectionPath(ClientType.LETTUCE, topology, Source.SHARED_FACTORY);
+		path.run(this.plain.settings(path).credentialsProvider(),
+				(redlock) -> assertThat(redlock.acquire("a").release()).isTrue());
 	}
 
 	@ParameterizedTest
