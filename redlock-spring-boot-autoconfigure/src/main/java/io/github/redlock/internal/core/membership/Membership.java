@@ -248,8 +248,7 @@ public final class Membership implements ActiveLocks.KeyListener {
 		AtomicInteger pending = new AtomicInteger(this.stores.size());
 		Runnable finish = () -> finish(number, sentAt, Map.copyOf(replies));
 		// The first heartbeat waits for the connections, which a cold JVM opens slowly.
-		// If
-		// the startup ended before, the application's first locks would time out.
+		// If the startup ended before, the application's first locks would time out.
 		this.nodes.time.schedule(((number == 1) ? MAX_STARTUP_PERIODS : 1) * this.periodNanos, finish);
 		for (MembershipStore store : this.stores) {
 			write(store).thenAccept((texts) -> replies.put(store, Reply.parse(texts)))
