@@ -52,5 +52,9 @@ for property in oldest.spring-boot.version spring-boot.version; do
 	boot=$(sed -n "s:.*<$property>\(.*\)</.*:\1:p" "$root/pom.xml")
 	"${GRADLE:-gradle}" --quiet --no-daemon --project-cache-dir target/gradle-cache checkManagedVersions installDist \
 		"-PredlockVersion=$version" "-PbootVersion=$boot"
+	if ls target/gradle/install/consumer/lib | grep -E '^(commons-pool2|gson|json)-[0-9]'; then
+		echo "The published starter must exclude these libraries from Jedis, as its profile current-versions does." >&2
+		exit 1
+	fi
 	run target/gradle/install/consumer/bin/consumer
 done
