@@ -41,6 +41,12 @@ public final class DedicatedLettuceFactory extends LettuceConnectionFactory {
 	 */
 	private static final Duration MAX_LOCAL_DELAY = Duration.ofSeconds(30);
 
+	/**
+	 * Replaces a timeout of zero, with which a customizer disables Lettuce's timeout. As
+	 * a limit for silence, zero would fail every handshake.
+	 */
+	private static final Duration LONG_SILENCE = Duration.ofSeconds(30);
+
 	private DedicatedLettuceFactory(RedisConfiguration server, LettuceClientConfiguration client) {
 		super(server, client);
 	}
@@ -51,7 +57,7 @@ public final class DedicatedLettuceFactory extends LettuceConnectionFactory {
 	 */
 	public static LettuceConnectionFactory start(RedisConfiguration server, LettuceClientConfigurationBuilder builder) {
 		LettuceClientConfiguration given = builder.build();
-		Duration timeout = given.getCommandTimeout();
+		Duration timeout = given.getCommandTimeout().isZero() ? LONG_SILENCE : given.getCommandTimeout();
 		// Never buffer a command while the connection is closed. It would wait for the
 		// lengthened timeout, and could be sent after its caller has stopped waiting.
 		ClientOptions options = given.getClientOptions()

@@ -87,6 +87,13 @@ class DedicatedLettuceFactoryIT {
 		assertThat(connect(Origin.LISTED, this::keepDefaults).info()).isInstanceOf(List.class);
 	}
 
+	@Test
+	void customizerCanDisableTimeoutWithZero() {
+		this.proxy.delay(Duration.ofMillis(10));
+		assertThat(connect(Origin.LISTED, (settings) -> settings.commandTimeout(Duration.ZERO)).info())
+			.isInstanceOf(List.class);
+	}
+
 	@ParameterizedTest
 	@CsvSource({ "LISTED,HELLO", "COPIED,SELECT", "LISTED,SETINFO", "COPIED,keyspace" })
 	void silenceAtAnyStepIsReportedAsTimeout(Origin origin, String step) {
