@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Formats the values that appear in log and exception messages. */
 public final class MessageValues {
 
-	private static final Pattern URLS = Pattern.compile("\\b(jdbc:|\\w+://)\\S+");
+	private static final Pattern URLS = Pattern.compile("(?i)(jdbc:|(?<!\\w)\\w+://)\\S+");
 
 	/** Ends the search for a root cause if the causes form a cycle. */
 	private static final int MAX_CAUSES = 100;

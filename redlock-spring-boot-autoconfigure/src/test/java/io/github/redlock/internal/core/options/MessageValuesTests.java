@@ -74,6 +74,13 @@ class MessageValuesTests {
 		assertThat(describe(new SQLException("No driver for " + url))).endsWith("No driver for <URL>");
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "JDBC:h2:mem:shop;PASSWORD=secret", "url_jdbc:h2:mem:shop;PASSWORD=secret",
+			"\u65e0\u6cd5\u8fde\u63a5redis://:secret@redis" })
+	void hidesUrlsInAnyCaseAndDirectlyAfterOtherText(String message) {
+		assertThat(describe(new SQLException(message))).endsWith("<URL>").doesNotContain("secret");
+	}
+
 	@Test
 	void toleratesCycleOfCauses() {
 		Exception first = new Exception("cycle");
