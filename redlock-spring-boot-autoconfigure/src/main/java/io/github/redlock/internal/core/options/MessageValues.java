@@ -79,8 +79,10 @@ public final class MessageValues {
 		String reason = Objects.requireNonNullElseGet(root.getMessage(), root::toString).strip();
 		String summary = reason.lines().findFirst().orElse("");
 		String text = shorten(error.toString().replace(reason, summary));
-		return text.contains(shorten(summary)) ? text
-				: text + "; caused by " + shorten(root.toString().replace(reason, summary));
+		// A message alone can be only a host or a file, so always name the type.
+		String cause = text.contains(shorten(summary)) ? root.getClass().getName()
+				: shorten(root.toString().replace(reason, summary));
+		return text.contains(cause) ? text : text + "; caused by " + cause;
 	}
 
 	/** Reduce a text to one line of limited length without URLs. */

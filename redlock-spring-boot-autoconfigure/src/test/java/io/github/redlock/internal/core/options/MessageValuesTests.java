@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.core.options;
 
+import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.util.concurrent.TimeoutException;
 
@@ -31,6 +32,12 @@ class MessageValuesTests {
 	}
 
 	@Test
+	void namesTypeOfCauseWhoseMessageOccursInWrapper() {
+		assertThat(MessageValues.describe(new SQLException("Cannot reach db", new UnknownHostException("db"))))
+			.isEqualTo("java.sql.SQLException: Cannot reach db; caused by java.net.UnknownHostException");
+	}
+
+	@Test
 	void keepsLongStatementAndItsCauseOnOneLine() {
 		String statement = "DELETE FROM redlock_fence\n".repeat(100);
 		assertThat(MessageValues.describe(new RuntimeException(statement, new SQLException("denied")))).hasLineCount(1)
@@ -41,7 +48,7 @@ class MessageValuesTests {
 	void omitsDetailsOfCauseThatWrapperRepeats() {
 		SQLException cause = new SQLException("denied\n  Detail: values of a row");
 		assertThat(MessageValues.describe(new RuntimeException("[" + cause.getMessage() + "] Grant it", cause)))
-			.endsWith("[denied] Grant it");
+			.endsWith("[denied] Grant it; caused by java.sql.SQLException");
 	}
 
 	@Test
