@@ -52,8 +52,14 @@ final class LockRepair {
 
 	private static final long MAX_DELAY_NANOS = Duration.ofSeconds(5).toNanos();
 
-	/** How often a lock that has skipped a node looks whether it has caught up. */
-	private static final long BACKLOG_POLL_NANOS = Duration.ofMillis(100).toNanos();
+	/** The delay before a lock first looks whether a skipped node has caught up. */
+	private static final long FIRST_BACKLOG_DELAY_NANOS = Duration.ofMillis(100).toNanos();
+
+	/**
+	 * That delay doubles up to this limit, because thousands of locks can wait for one
+	 * node, on the timer that also renews them.
+	 */
+	private static final long MAX_BACKLOG_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
 
 	private final Object monitor;
 
@@ -159,7 +165,7 @@ final class LockRepair {
 			later(0, this::scheduleCheck);
 		}
 		else if (vote instanceof Vote.Failed && this.nodes.members.get(node).wasSkippedIn(round)) {
-			checkWhenCaughtUp(round, node);
+			checkWhenCaughtUp(round, node, FIRST_BACKLOG_DELAY_NANOS);
 		}
 	}
 
@@ -167,13 +173,13 @@ final class LockRepair {
 	 * Wait until a skipped node has caught up, because an earlier check would only add to
 	 * the load of the others. A later round that skips the node takes over.
 	 */
-	private void checkWhenCaughtUp(VotingRound skipped, int node) {
-		later(BACKLOG_POLL_NANOS, () -> {
+	private void checkWhenCaughtUp(VotingRound skipped, int node, long delay) {
+		later(delay, () -> {
 			if (this.nodes.members.get(node).hasCaughtUp()) {
 				scheduleCheck();
 			}
 			else if (skipped.equals(latestRoundOf(node))) {
-				checkWhenCaughtUp(skipped, node);
+				checkWhenCaughtUp(skipped, node, Math.min(2 * delay, MAX_BACKLOG_DELAY_NANOS));
 			}
 		});
 	}

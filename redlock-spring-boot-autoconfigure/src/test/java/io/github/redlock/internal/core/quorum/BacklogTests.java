@@ -90,7 +90,7 @@ class BacklogTests {
 		if (extendedWhileBehind) {
 			lock.extend();
 		}
-		this.time.advance(SLOW.plusMillis(200));
+		this.time.advance(SLOW.plusSeconds(1));
 		this.nodes.get(0).delete("a");
 		assertThat(lock.extend().release()).isTrue();
 	}
