@@ -8,6 +8,7 @@ package io.github.redlock.autoconfigure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.DistributedSemaphore;
@@ -59,6 +60,27 @@ class NamedLockTests {
 				assertThat(redlock.using("nightly-report", Duration.ofSeconds(1), LockHandle::ttl)).hasSeconds(9);
 				assertThat(ttlOf(redlock.tryAcquireAsync("nightly-report").join().orElseThrow())).hasSeconds(9);
 				assertThat(ttlOf(redlock.acquire("other"))).hasSeconds(30);
+			});
+	}
+
+	@Test
+	void eachSettingOverridesItsOwnOption() {
+		Stream<String> settings = Stream.of("ttl=7s", "wait-time=2s", "fail-fast-after=3s", "hold-at-least=4s",
+				"max-hold=5s", "permits=6", "retry.count=9", "retry.delay=80ms", "retry.jitter=10ms");
+		this.runner.withPropertyValues(settings.map("redlock.locks.a."::concat).toArray(String[]::new))
+			.run((context) -> {
+				LockOptions.Builder options = LockOptions.builder().permits(2);
+				assertThat(context.getBean(DefaultRedlock.class).effectiveOptions(List.of("a"), options.build()))
+					.isEqualTo(options.ttl(Duration.ofSeconds(7))
+						.waitTime(Duration.ofSeconds(2))
+						.failFastAfter(Duration.ofSeconds(3))
+						.holdAtLeast(Duration.ofSeconds(4))
+						.maxHold(Duration.ofSeconds(5))
+						.permits(6)
+						.retryCount(9)
+						.retryDelay(Duration.ofMillis(80))
+						.retryJitter(Duration.ofMillis(10))
+						.build());
 			});
 	}
 

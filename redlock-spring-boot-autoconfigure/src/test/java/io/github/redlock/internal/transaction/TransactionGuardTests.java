@@ -534,6 +534,20 @@ class TransactionGuardTests {
 		assertThat(this.trace).containsExactly("rollback", "commit");
 	}
 
+	@ParameterizedTest
+	@EnumSource
+	void reactiveTransactionReportsLossOfKeptLockInEveryMode(LockMode mode) {
+		run(new ReactiveManager(), (bean) -> {
+			Mono<String> locked = switch (mode) {
+				case EXCLUSIVE -> monoWith(LockLossPolicy.FAIL, bean);
+				case READ -> bean.readMono();
+			};
+			assertThat(loss(bean.inTransaction(locked.then(Mono.fromRunnable(this::lose)))).isRolledBack()).isTrue();
+			assertThat(loss(bean.inTransaction(locked.then(Mono.fromRunnable(this::wipe)))).isRolledBack()).isFalse();
+		});
+		assertThat(this.trace).containsExactly("rollback", "commit");
+	}
+
 	@Test
 	void endlessWaitInsideReactiveTransactionEndsAfterOneTtl() {
 		this.cluster.client().acquire("a", Duration.ofHours(1));
@@ -913,6 +927,11 @@ class TransactionGuardTests {
 
 		@DistributedLock(key = "a", mode = LockMode.READ)
 		public void read() {
+		}
+
+		@DistributedLock(key = "a", mode = LockMode.READ)
+		public Mono<String> readMono() {
+			return Mono.just("done");
 		}
 
 		@DistributedLock(key = "a", mode = LockMode.READ, releaseAfterTransaction = false)

@@ -183,6 +183,19 @@ class TransactionFenceTests {
 		assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(lockInside::run);
 	}
 
+	@Test
+	void checksInheritedSnapshotAlthoughTransactionDeclaresReadCommitted() {
+		commitTwiceAndHaveSnapshotAt(1);
+		Redlock redlock = this.opened.add(InMemoryLocks.create()).getRedlock();
+		TransactionTemplate template = new TransactionTemplate(guardedManager());
+		template.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
+		Runnable lockInside = () -> template
+			.executeWithoutResult((status) -> redlock.run("a", LockHandle::ensureValid));
+		assertThatNoException().isThrownBy(lockInside::run);
+		willReturn(true).given(this.table).inheritsSnapshots();
+		assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(lockInside::run);
+	}
+
 	@ParameterizedTest
 	@CsvSource({ "true, 1", "false, 0" })
 	void endsOnlyAnInheritedSnapshotBeforeStoringToken(boolean inherited, int ends) {
