@@ -96,6 +96,20 @@ class BacklogTests {
 	}
 
 	@Test
+	void skippedKeyFollowsWithinOneSecondAlsoAfterLongBacklog() {
+		fillBacklog();
+		this.redlock.acquire("a");
+		for (int i = 0; i < 3; i++) {
+			this.time.advance(SLOW);
+			fillBacklog();
+		}
+		this.time.advance(SLOW);
+		assertThat(this.slow.valueOf("a")).isNull();
+		this.time.advance(Duration.ofSeconds(1));
+		assertThat(this.slow.valueOf("a")).isNotNull();
+	}
+
+	@Test
 	void skippedLockCostsOtherNodesNothingWhileNodeIsBehind() {
 		// The reply to this attempt frees one place in the middle of the wait.
 		this.slow.roundTrip = SLOW.dividedBy(2);
