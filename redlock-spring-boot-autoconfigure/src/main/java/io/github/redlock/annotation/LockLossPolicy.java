@@ -7,7 +7,8 @@ package io.github.redlock.annotation;
 
 /**
  * Determines what happens if a lock is lost while the annotated method runs. Under every
- * policy, the loss is logged as a warning and published as an event.
+ * policy, the loss is logged as a warning and published as an event. A policy can roll
+ * back only the transactions that see the lock, as described for {@link DistributedLock}.
  *
  * @since 1.0.0
  */

@@ -8,13 +8,16 @@ package com.example.shop;
 import javax.sql.DataSource;
 
 import io.github.redlock.Redlock;
+import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.support.LogCapture;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -38,15 +41,25 @@ class JpaTests {
 
 	private final JdbcTemplate jdbc = new JdbcTemplate(this.dataSource);
 
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
+		.withPropertyValues("redlock.mode=in-memory", "redlock.fencing.jdbc.enabled=true")
+		.withBean("entityManagerFactory", LocalContainerEntityManagerFactoryBean.class, this::entityManagerFactory)
+		.withBean(JpaTransactionManager.class, () -> new JpaTransactionManager());
+
+	@Test
+	void warnsOnlyAboutReactiveLock() {
+		assertThat(LogCapture.during(() -> this.runner.withBean(Sales.class).run((context) -> assertThat(context).hasNotFailed())))
+			.filteredOn((warning) -> warning.contains("is reactive or suspending"))
+			.singleElement()
+			.asString()
+			.contains("Sales.sellReactively()");
+	}
+
 	@Test
 	void rejectsStaleEntitiesAndFencesTransactions() {
 		this.jdbc.batchUpdate("CREATE TABLE item (id BIGINT PRIMARY KEY, sold BIGINT)", "INSERT INTO item VALUES (1, 0)");
-		new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
-			.withPropertyValues("redlock.mode=in-memory", "redlock.fencing.jdbc.enabled=true")
-			.withBean("entityManagerFactory", LocalContainerEntityManagerFactoryBean.class, this::entityManagerFactory)
-			.withBean(JpaTransactionManager.class, () -> new JpaTransactionManager())
+		this.runner
 			.run((context) -> test(context.getBean(Redlock.class),
 					new TransactionTemplate(context.getBean(JpaTransactionManager.class)),
 					SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class))));
@@ -82,6 +95,19 @@ class JpaTests {
 		long id;
 
 		long sold;
+
+	}
+
+	static class Sales {
+
+		@DistributedLock("item")
+		public void sell() {
+		}
+
+		@DistributedLock("item")
+		public Mono<Void> sellReactively() {
+			return Mono.empty();
+		}
 
 	}
 

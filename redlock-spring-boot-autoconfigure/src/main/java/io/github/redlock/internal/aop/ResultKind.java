@@ -33,7 +33,7 @@ import org.springframework.util.ClassUtils;
  * Classifies a method by its return type. The return type determines when the lock is
  * released.
  */
-enum ResultKind {
+public enum ResultKind {
 
 	/** The lock is released when the method returns. */
 	VALUE,

@@ -13,7 +13,6 @@ import io.github.redlock.internal.aop.DistributedLockAttributes;
 import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.core.options.LockSettings;
 import io.github.redlock.internal.core.options.MessageValues;
-import io.github.redlock.internal.scope.LockClaim;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,11 +32,8 @@ final class AttributeChecks {
 					attributes.description());
 			return;
 		}
-		LockOptions options = checkOptions(attributes);
-		checkHoldAtLeast(attributes, options);
-		boolean fenced = LockClaim.isFenced(options, attributes.client().defaultOptions(),
-				attributes.policies().onLost());
-		if (fencingTable && fenced && attributes.policies().mayProceed()) {
+		checkHoldAtLeast(attributes, checkOptions(attributes));
+		if (fencingTable && attributes.isFenced() && attributes.policies().mayProceed()) {
 			throw attributes.description()
 				.invalid("fenced", true,
 						"cannot be combined with the PROCEED policy, because a call without the lock would bypass the fencing table",
