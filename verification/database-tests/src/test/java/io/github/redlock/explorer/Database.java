@@ -15,11 +15,11 @@ import org.springframework.transaction.annotation.Isolation;
 import org.springframework.util.StringUtils;
 
 /** The databases, and the differences between them that matter to the explorer. */
-enum Database {
+public enum Database {
 
 	H2, POSTGRESQL, MYSQL, MARIADB;
 
-	DatabaseServer start() {
+	public DatabaseServer start() {
 		return switch (this) {
 			case H2 -> DatabaseServer.h2();
 			case POSTGRESQL -> DatabaseServer.postgresql();
@@ -65,7 +65,7 @@ enum Database {
 	 * has just ended, or the order of moves would depend on timing. That rules out the
 	 * {@code information_schema} of H2 and InnoDB, which lags behind.
 	 */
-	long countRowWaits(JdbcTemplate admin, List<Thread> threads) {
+	public long countRowWaits(JdbcTemplate admin, List<Thread> threads) {
 		return switch (this) {
 			case H2 -> threads.stream().filter(Database::waitsInsideH2).count();
 			case POSTGRESQL -> admin.queryForObject(

@@ -1,0 +1,187 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.protection;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.locks.Lock;
+
+import io.github.redlock.LeaderElection;
+import io.github.redlock.Redlock;
+import io.github.redlock.adapter.RedlockLockProvider;
+import io.github.redlock.adapter.RedlockLockRegistry;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.support.LockedCoroutines;
+import io.reactivex.rxjava3.core.Single;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import org.reactivestreams.Publisher;
+import reactor.adapter.JdkFlowAdapter;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.scheduling.annotation.Async;
+
+/** The ways to hold a lock, which are the rows of the table in the transactions guide. */
+enum Holder {
+
+	BLOCKING("Annotated blocking method", "blocking"),
+
+	ASYNC("Annotated `@Async` method", "async"),
+
+	FUTURE_BODY("Annotated method that returns a future, in its body", "future"),
+
+	FUTURE_STAGE("Annotated method that returns a future, in a later stage", "future"),
+
+	MONO("Annotated method that returns a `Mono`", "mono"),
+
+	FLUX("Annotated method that returns a `Flux`", "flux"),
+
+	PUBLISHER("Annotated method that returns a Reactor type as a `Publisher`", "publisher"),
+
+	SUSPENDING("Annotated suspending function", "suspending"),
+
+	FLOW("Annotated function that returns a Kotlin `Flow`", "flowing"),
+
+	DEFERRED("Annotated function that returns a Kotlin `Deferred`", "deferred"),
+
+	JDK_PUBLISHER("Annotated method that returns the JDK's `Flow.Publisher`", "jdkPublisher"),
+
+	RXJAVA("Annotated method that returns an RxJava type", "single"),
+
+	USING("`run` or `using`", null),
+
+	USING_ASYNC_BODY("`usingAsync`, in its callback", null),
+
+	USING_ASYNC_STAGE("`usingAsync`, in a later stage", null),
+
+	HANDLE("`LockHandle` from `acquire`", null),
+
+	LOCK("`Lock` from `getLock`", null),
+
+	SPRING_INTEGRATION("Spring Integration adapter", null),
+
+	SHEDLOCK("ShedLock adapter", null),
+
+	LEADER("Leader of an election", null);
+
+	static final String RESOURCE = "account:1";
+
+	/** The first cell of the row. */
+	final String title;
+
+	/** The name of the annotated method, or {@code null} if there is none. */
+	final String method;
+
+	Holder(String title, String method) {
+		this.title = title;
+		this.method = method;
+	}
+
+	/** Subscribe to the work under the lock, and wait until both have ended. */
+	void run(BeanFactory beans, Mono<Long> work) {
+		Redlock redlock = beans.getBean(Redlock.class);
+		Methods methods = beans.getBean(Methods.class);
+		LockedCoroutines.Caller kotlin = new LockedCoroutines.Caller(beans.getBean(LockedCoroutines.class));
+		Mono<Long> elsewhere = work.subscribeOn(Schedulers.boundedElastic());
+		Runnable call = switch (this) {
+			case BLOCKING -> () -> methods.blocking(work);
+			case ASYNC -> () -> methods.async(work).join();
+			case FUTURE_BODY -> () -> methods.future(work).join();
+			case FUTURE_STAGE -> () -> methods.future(elsewhere).join();
+			case MONO -> () -> methods.mono(work).block();
+			case FLUX -> () -> methods.flux(work).blockLast();
+			case PUBLISHER -> () -> Flux.from(methods.publisher(work)).blockLast();
+			case SUSPENDING -> () -> kotlin.suspending(work);
+			case FLOW -> () -> kotlin.flowing(work);
+			case DEFERRED -> () -> kotlin.deferred(work);
+			case JDK_PUBLISHER -> () -> JdkFlowAdapter.flowPublisherToFlux(methods.jdkPublisher(work)).blockLast();
+			case RXJAVA -> () -> methods.single(work).blockingGet();
+			case USING -> () -> redlock.using(RESOURCE, (lock) -> work.block());
+			case USING_ASYNC_BODY -> () -> redlock.usingAsync(RESOURCE, (lock) -> work.toFuture()).join();
+			case USING_ASYNC_STAGE -> () -> redlock.usingAsync(RESOURCE, (lock) -> elsewhere.toFuture()).join();
+			case HANDLE -> () -> runAndRelease(work, redlock.acquire(RESOURCE)::close);
+			case LOCK -> () -> runUnder(redlock.getLock(RESOURCE), work);
+			case SPRING_INTEGRATION -> () -> runUnder(new RedlockLockRegistry(redlock, "account").obtain("1"), work);
+			case SHEDLOCK -> () -> runAsJob(redlock, work);
+			case LEADER -> () -> runAsLeader(redlock, work);
+		};
+		call.run();
+	}
+
+	private static void runUnder(Lock lock, Mono<Long> work) {
+		lock.lock();
+		runAndRelease(work, lock::unlock);
+	}
+
+	private static void runAsJob(Redlock redlock, Mono<Long> work) {
+		LockConfiguration job = new LockConfiguration(Instant.now(), RESOURCE, Duration.ofMinutes(1), Duration.ZERO);
+		runAndRelease(work, new RedlockLockProvider(redlock).lock(job).orElseThrow()::unlock);
+	}
+
+	private static void runAndRelease(Mono<Long> work, Runnable release) {
+		try {
+			work.block();
+		}
+		finally {
+			release.run();
+		}
+	}
+
+	/**
+	 * Run the work only once, although the instance can be elected again after a loss.
+	 */
+	private static void runAsLeader(Redlock redlock, Mono<Long> work) {
+		Mono<Long> once = work.cache();
+		CompletableFuture<Long> result = new CompletableFuture<>();
+		try (LeaderElection election = redlock.createLeaderElection(RESOURCE)) {
+			election.onElected((lock) -> once.subscribe(result::complete, result::completeExceptionally)).start();
+			result.join();
+		}
+	}
+
+	@DistributedLock(name = RESOURCE)
+	static class Methods {
+
+		public void blocking(Mono<Long> work) {
+			work.block();
+		}
+
+		@Async
+		public CompletableFuture<Long> async(Mono<Long> work) {
+			return work.toFuture();
+		}
+
+		public CompletableFuture<Long> future(Mono<Long> work) {
+			return work.toFuture();
+		}
+
+		public Mono<Long> mono(Mono<Long> work) {
+			return work;
+		}
+
+		public Flux<Long> flux(Mono<Long> work) {
+			return work.flux();
+		}
+
+		public Publisher<Long> publisher(Mono<Long> work) {
+			return work;
+		}
+
+		public Flow.Publisher<Long> jdkPublisher(Mono<Long> work) {
+			return JdkFlowAdapter.publisherToFlowPublisher(work);
+		}
+
+		public Single<Long> single(Mono<Long> work) {
+			return Single.fromPublisher(work);
+		}
+
+	}
+
+}
