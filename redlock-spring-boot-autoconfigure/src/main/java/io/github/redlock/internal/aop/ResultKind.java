@@ -8,6 +8,7 @@ package io.github.redlock.internal.aop;
 import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,6 @@ import io.github.redlock.internal.aop.key.MethodDescription;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.KotlinDetector;
-import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
@@ -146,18 +146,32 @@ public enum ResultKind {
 	 * released before the work completes.
 	 */
 	private static void checkNestedTypes(Method method, Class<?> targetClass) {
-		Stream<ResolvableType> nestedTypes = Stream
-			.of(ResolvableType.forMethodReturnType(method, targetClass).getGenerics());
-		if (KotlinDetector.isSuspendingFunction(method)) {
-			ResolvableType result = ResolvableType.forClass(new MethodParameter(method, -1).getParameterType());
-			nestedTypes = result.toClass().getName().equals(COROUTINE_FLOW) ? Stream.empty() : Stream.of(result);
-		}
-		nestedTypes.filter(ResultKind::mayBeUnfinished).findFirst().ifPresent((type) -> {
+		boolean suspending = KotlinDetector.isSuspendingFunction(method);
+		ResolvableType result = resultType(method, targetClass);
+		// Spring wraps the result of a suspending function in a Mono, unless it is a
+		// flow.
+		Stream<ResolvableType> nestedTypes = (suspending && !result.toClass().getName().equals(COROUTINE_FLOW))
+				? Stream.of(result) : Stream.of(result.getGenerics());
+		nestedTypes.flatMap((type) -> unfinishedTypes(type, new HashSet<>())).findFirst().ifPresent((type) -> {
 			throw new MethodDescription(method).unsupported(
-					"its result contains a " + type.toClass().getName()
+					"its result contains a " + type.getName()
 							+ ", which may continue to run after the lock is released",
 					"Return a computed value, or return the future or publisher directly");
 		});
+	}
+
+	private static ResolvableType resultType(Method method, Class<?> targetClass) {
+		try {
+			return ResolvableType.forMethodReturnType(method, targetClass);
+		}
+		catch (NoSuchElementException ex) {
+			// Kotlin's reflection has no Java type for Nothing as a suspending function's
+			// result. Spring's proxy asks
+			// for it too, so each call would fail.
+			throw new MethodDescription(method).unsupported(
+					"Spring's proxy cannot call a suspending function that returns Nothing",
+					"Change the return type to Unit");
+		}
 	}
 
 	/**
@@ -165,16 +179,21 @@ public enum ResultKind {
 	 * continue after the method returns.
 	 */
 	static boolean mayBeUnfinished(ResolvableType type) {
-		return mayBeUnfinished(type, new HashSet<>());
+		return unfinishedTypes(type, new HashSet<>()).findAny().isPresent();
 	}
 
-	private static boolean mayBeUnfinished(ResolvableType type, Set<Object> visited) {
+	private static Stream<Class<?>> unfinishedTypes(ResolvableType type, Set<Object> visited) {
 		Class<?> resolved = type.toClass();
 		// Track visited types to avoid endless recursion on bounds such as <S extends
 		// Enum<S>>.
-		return visited.add(List.of(type.getType(), resolved)) && (isFuture(resolved) || adapter(resolved) != null
-				|| isAssignableToAny(PUBLISHERS, resolved) || isAssignableToAny(UNFINISHED, resolved)
-				|| Stream.of(type.getGenerics()).anyMatch((generic) -> mayBeUnfinished(generic, visited)));
+		if (!visited.add(List.of(type.getType(), resolved))) {
+			return Stream.empty();
+		}
+		if (isFuture(resolved) || adapter(resolved) != null || isAssignableToAny(PUBLISHERS, resolved)
+				|| isAssignableToAny(UNFINISHED, resolved)) {
+			return Stream.of(resolved);
+		}
+		return Stream.of(type.getGenerics()).flatMap((generic) -> unfinishedTypes(generic, visited));
 	}
 
 	private static boolean isFuture(Class<?> type) {
