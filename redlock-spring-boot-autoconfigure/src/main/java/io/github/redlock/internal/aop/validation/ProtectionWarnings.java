@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.util.ClassUtils;
 
 /**
  * Warns about locked methods whose lock protects less than their code suggests. They are
@@ -26,6 +29,9 @@ import org.springframework.transaction.PlatformTransactionManager;
 final class ProtectionWarnings {
 
 	private static final Logger logger = LoggerFactory.getLogger(ProtectionWarnings.class);
+
+	private static final List<String> RUNNERS = List.of("org.springframework.boot.ApplicationRunner",
+			"org.springframework.boot.CommandLineRunner");
 
 	private final boolean blockingTransactions;
 
@@ -42,6 +48,11 @@ final class ProtectionWarnings {
 					+ " Schedulers.boundedElastic(). If the lock protects no JDBC or JPA data, set fenced = false"
 					+ " (see docs/guide/async.md)", new MethodDescription(method));
 		}
+		if (isRunnerOrFunction(method.getReturnType()) && AnnotatedElementUtils.hasAnnotation(method, Bean.class)) {
+			logger.warn("{} locks only the creation of its bean, so the {} that it returns runs without the lock."
+					+ " Remove the annotation, and call redlock.run or a locked method of another bean from that object",
+					new MethodDescription(method), method.getReturnType().getSimpleName());
+		}
 	}
 
 	/**
@@ -51,6 +62,15 @@ final class ProtectionWarnings {
 	private static boolean isReactiveAndFenced(DistributedLockAttributes lock) {
 		return lock.kind() == ResultKind.PUBLISHER && Proxies.findClient(lock.redlock().get()).isPresent()
 				&& lock.isFenced();
+	}
+
+	private static boolean isRunnerOrFunction(Class<?> type) {
+		return type.isAnnotationPresent(FunctionalInterface.class)
+				|| type.getPackageName().equals("kotlin.jvm.functions")
+				|| ClassUtils.getAllInterfacesForClassAsSet(type)
+					.stream()
+					.map(Class::getName)
+					.anyMatch(RUNNERS::contains);
 	}
 
 }

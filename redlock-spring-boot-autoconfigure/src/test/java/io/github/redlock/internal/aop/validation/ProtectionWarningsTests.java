@@ -7,20 +7,26 @@ package io.github.redlock.internal.aop.validation;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 import io.github.redlock.LockMode;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
+import io.github.redlock.test.InMemoryLocks;
+import kotlin.jvm.functions.Function1;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -34,7 +40,7 @@ class ProtectionWarningsTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
-		.withBean(Redlock.class, () -> new FakeCluster(3).client());
+		.withBean(Redlock.class, () -> InMemoryLocks.create().getRedlock());
 
 	@Test
 	void warnsOnceAboutReactiveMethodIfTransactionsBlock() {
@@ -65,6 +71,18 @@ class ProtectionWarningsTests {
 		assertThat(warnings(withBlockingManager(this.runner).withBean(Reactive.class)
 			.withBean("mock", Redlock.class, () -> mock(Redlock.class), (definition) -> definition.setPrimary(true))))
 			.allMatch((warning) -> warning.contains("is a mock"));
+	}
+
+	@Test
+	void warnsAboutBeanMethodsThatReturnRunnerOrFunction() {
+		assertThat(warnings(this.runner.withUserConfiguration(Functions.class)))
+			.map((warning) -> warning.replaceAll(".*\\.(\\w+)\\(\\) locks only the creation of its bean.*", "$1"))
+			.containsExactlyInAnyOrder("runner", "seeder", "consumer", "kotlinFunction");
+	}
+
+	@Test
+	void acceptsLockedCreationOfOtherObjects() {
+		assertThat(warnings(this.runner.withUserConfiguration(LockedCreation.class))).isEmpty();
 	}
 
 	private static ApplicationContextRunner withBlockingManager(ApplicationContextRunner runner) {
@@ -104,6 +122,53 @@ class ProtectionWarningsTests {
 		@DistributedLock(name = "tolerant", onLost = LockLossPolicy.LOG)
 		public Mono<Void> unfenced() {
 			return Mono.empty();
+		}
+
+	}
+
+	@DistributedLock
+	static class Functions {
+
+		@Bean
+		public ApplicationRunner runner() {
+			return ApplicationArguments::getSourceArgs;
+		}
+
+		@Bean
+		public Seeder seeder() {
+			return new Seeder();
+		}
+
+		@Bean
+		public Consumer<String> consumer() {
+			return String::length;
+		}
+
+		@Bean
+		public Function1<String, Integer> kotlinFunction() {
+			return String::length;
+		}
+
+	}
+
+	static class Seeder implements CommandLineRunner {
+
+		@Override
+		public void run(String... args) {
+		}
+
+	}
+
+	@DistributedLock
+	static class LockedCreation {
+
+		@Bean
+		public String schema() {
+			return "migrated";
+		}
+
+		public Consumer<String> notBean() {
+			return String::length;
 		}
 
 	}
