@@ -53,7 +53,10 @@ public final class ReactiveCurrentLock {
 
 	/**
 	 * Decorate work whose transactions do not depend on the locks of the current reactive
-	 * chain. This is the reactive form of {@link CurrentLock#unguarded(Runnable)}.
+	 * chain. This is the reactive form of {@link CurrentLock#unguarded(Runnable)}. Also
+	 * use it for background work that gets a copy of the context, so that its locked
+	 * calls acquire their own locks. Apply that copy to the returned {@code Mono}, not to
+	 * the given one.
 	 * @param work the work, which does not see the locks of the chain
 	 * @param <T> the result type
 	 * @return the decorated work

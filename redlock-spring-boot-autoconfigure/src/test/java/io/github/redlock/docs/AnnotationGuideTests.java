@@ -177,6 +177,11 @@ class AnnotationGuideTests {
 		assertThat(this.locks.isHeld("seat:7")).isFalse();
 	}
 
+	@Test
+	void backgroundCoroutineAcquiresOwnLockAndKeepsTenant(@Autowired CoroutineReservations reservations) {
+		assertThat(CoroutineSnippetsKt.reserveInBackground(reservations, "acme")).isEqualTo("acme");
+	}
+
 	record Order(long id) {
 	}
 

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.ReactiveCurrentLock;
 import io.github.redlock.annotation.DistributedLock;
@@ -31,6 +32,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.util.context.ContextView;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -233,6 +235,11 @@ class ReactiveMethodTests extends SingleResultContract implements AnnotatedMetho
 		}
 
 		@DistributedLock(key = "a", ttl = 9_000)
+		public Mono<ContextView> copyContext() {
+			return Mono.deferContextual(Mono::just);
+		}
+
+		@DistributedLock(key = "a", ttl = 9_000)
 		public Mono<DetachedWork> startDetachedWork() {
 			return Mono.deferContextual(
 					(context) -> Mono.just(new DetachedWork(this.inner.mono().contextWrite(context).toFuture())));
@@ -260,6 +267,28 @@ class ReactiveMethodTests extends SingleResultContract implements AnnotatedMetho
 		one.tryEmitValue("done");
 		assertReleasedOnce();
 		assertThat(result).isCompletedWithValue("done");
+	}
+
+	@Test
+	void workWithContextOfEndedMethodRunsOnlyIfUnguarded() {
+		Outer outer = bean(Outer.class, Service.class);
+		CompletableFuture<ContextView> context = outer.copyContext().toFuture();
+		one.tryEmitValue("done");
+		settle();
+		CompletableFuture<String> refused = outer.nested().contextWrite(context.join()).toFuture();
+		settle();
+		assertThat(refused).failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.havingCause()
+			.isInstanceOf(LockLostException.class)
+			.withMessageContaining("ReactiveCurrentLock.unguarded");
+		assertThat(this.recorder.events("acquired")).hasSize(1);
+		CompletableFuture<String> result = ReactiveCurrentLock.unguarded(outer.nested())
+			.contextWrite(context.join())
+			.toFuture();
+		settle();
+		assertThat(result).isCompletedWithValue("done");
+		assertThat(this.recorder.events("acquired")).hasSize(2);
 	}
 
 	@Test
