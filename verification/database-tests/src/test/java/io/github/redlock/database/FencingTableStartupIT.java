@@ -8,6 +8,7 @@ package io.github.redlock.database;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 
 import javax.sql.DataSource;
@@ -21,6 +22,7 @@ import org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConne
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.aop.support.AopUtils;
@@ -42,7 +44,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.BDDMockito.given;
+import static org.mockito.BDDMockito.willReturn;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
 
@@ -95,6 +99,38 @@ class FencingTableStartupIT {
 		DataSource oracle = mock(DataSource.class, RETURNS_DEEP_STUBS);
 		given(oracle.getConnection().getMetaData().getDatabaseProductName()).willReturn("Oracle");
 		assertFails(this.withoutDatabase.withBean(DataSourceTransactionManager.class, oracle), "Oracle", "PostgreSQL");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "8.0.11-TiDB-v8.5.6, TiDB", "9.6.0-ShardingSphere-Proxy 5.1.0, ShardingSphere-Proxy" })
+	void rejectsUnsafeServerAlthoughDriverReportsMySql(String version, String name) throws SQLException {
+		DataSource server = mock(DataSource.class, RETURNS_DEEP_STUBS);
+		given(server.getConnection().getMetaData().getDatabaseProductName()).willReturn("MySQL");
+		given(server.getConnection().getMetaData().getDatabaseProductVersion()).willReturn(version);
+		assertFails(this.withoutDatabase.withBean(DataSourceTransactionManager.class, server), "the database " + name);
+	}
+
+	/**
+	 * Galera, Group Replication and MyRocks report the version of their MySQL or MariaDB.
+	 */
+	@ParameterizedTest
+	@ValueSource(strings = { "9.6.0", "8.0.33-25", "10.11.14-MariaDB-0+deb12u2-log" })
+	void acceptsOtherVersionTexts(String version) {
+		DataSource server = new DelegatingDataSource(database()) {
+
+			@Override
+			public Connection getConnection() throws SQLException {
+				Connection real = super.getConnection();
+				DatabaseMetaData metadata = mock(DatabaseMetaData.class, delegatesTo(real.getMetaData()));
+				willReturn(version).given(metadata).getDatabaseProductVersion();
+				Connection connection = mock(Connection.class, delegatesTo(real));
+				willReturn(metadata).given(connection).getMetaData();
+				return connection;
+			}
+
+		};
+		this.withoutDatabase.withBean(DataSourceTransactionManager.class, server)
+			.run((context) -> assertThat(context).hasSingleBean(FencingTable.class));
 	}
 
 	@Test

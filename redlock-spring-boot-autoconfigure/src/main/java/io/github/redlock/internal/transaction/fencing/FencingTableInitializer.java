@@ -15,6 +15,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -67,7 +68,7 @@ final class FencingTableInitializer {
 		try (Connection connection = dataSource.getConnection()) {
 			rejectShardingSphere(connection);
 			DatabaseMetaData metadata = connection.getMetaData();
-			String product = metadata.getDatabaseProductName();
+			String product = product(metadata);
 			FencingDialect dialect = FencingDialect.of(product)
 				.orElseThrow(() -> new RedlockConfigurationException(
 						"The fencing table does not support the database " + product + ".",
@@ -90,6 +91,20 @@ final class FencingTableInitializer {
 			throw new RedlockConfigurationException("Cannot connect to the database of the fencing table.",
 					"Check the data source, and that the database is running.", ex);
 		}
+	}
+
+	/**
+	 * Return the name of the database. The drivers report two servers as MySQL or
+	 * PostgreSQL on which a successor can miss the former holder's commit. TiDB takes the
+	 * snapshot before the wait for the fencing row, and ShardingSphere-Proxy can commit
+	 * that row before the data on another shard.
+	 */
+	private static String product(DatabaseMetaData metadata) throws SQLException {
+		String version = String.valueOf(metadata.getDatabaseProductVersion());
+		return Stream.of("TiDB", "ShardingSphere-Proxy")
+			.filter(version::contains)
+			.findFirst()
+			.orElse(metadata.getDatabaseProductName());
 	}
 
 	/**
@@ -152,7 +167,7 @@ final class FencingTableInitializer {
 								.lines()
 								.findFirst()
 								.orElse(""),
-					"Create the table with the script classpath:" + dialect.schema()
+					"Create the table in the connection's default schema with the script classpath:" + dialect.schema()
 							+ ((creation == null) ? ", or set redlock.fencing.jdbc.initialize-schema=always" : "")
 							+ ". The application needs SELECT, INSERT, UPDATE and DELETE privileges on the table.",
 					(creation != null) ? creation : ex);
