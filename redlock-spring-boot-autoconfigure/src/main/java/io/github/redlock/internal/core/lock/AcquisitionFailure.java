@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.core.options.LockSettings;
 import io.github.redlock.internal.core.quorum.NodeGroup;
@@ -116,6 +117,11 @@ record AcquisitionFailure(Reason reason, String detail, @Nullable String owner, 
 				"no quorum of nodes has been available for longer than fail-fast-after (" + round.describeFailures()
 						+ ")" + CHECK_NODES,
 				null, round.lastError());
+	}
+
+	static AcquisitionFailure conflictingNodes(RedlockConfigurationException conflict) {
+		return new AcquisitionFailure(Reason.ERROR,
+				"the node list is incompatible with that of a running instance. See the cause", null, conflict);
 	}
 
 	static AcquisitionFailure unexpected(Throwable error) {

@@ -26,10 +26,11 @@ import io.github.redlock.internal.core.waiting.WaitQueues;
  * @param deliveries the executor for user code that receives an acquired lock
  * @param lossCallbacks the executor for user code that reacts to a lost lock
  * @param warnings the log of the warnings about individual locks
+ * @param startup the check for which the first acquisitions wait
  */
 public record LockContext(NodeGroup nodes, WaitQueues queues, ActiveLocks active, AdmissionControl admission,
 		Supplier<String> values, FencingTokenGenerator tokens, double autoExtendAfter, Executor callbacks,
-		Executor deliveries, Executor lossCallbacks, LockWarnings warnings) {
+		Executor deliveries, Executor lossCallbacks, LockWarnings warnings, StartupGate startup) {
 
 	long nanoTime() {
 		return this.nodes.time.nanoTime();

@@ -136,7 +136,7 @@ final class SplitVote {
 			this.earlyRetries++;
 		}
 		startGracePeriod(attempt.firstRound, now);
-		long needed = Math.max(now - this.backoff.startedAt, lateVoteNanos()) + nanosToResolve(this.roundTrip);
+		long needed = Math.max(now - this.backoff.startedAt(), lateVoteNanos()) + nanosToResolve(this.roundTrip);
 		this.graceNanos = Math.max(this.graceNanos, Math.min(needed, nanosToResolve(PATIENCE_NANOS)));
 		if (this.split != null) {
 			this.backoff.extendTo(this.graceNanos);
@@ -188,7 +188,7 @@ final class SplitVote {
 	}
 
 	long graceEnd() {
-		return this.backoff.startedAt + this.graceNanos;
+		return this.backoff.startedAt() + this.graceNanos;
 	}
 
 	/**
@@ -205,7 +205,7 @@ final class SplitVote {
 	 */
 	long nanosToAwaitLateVotes(long now) {
 		return (this.split != null && !this.split.isComplete() && this.earlyRetries > 0)
-				? Math.max(this.backoff.startedAt + lateVoteNanos() - now, 0) : 0;
+				? Math.max(this.backoff.startedAt() + lateVoteNanos() - now, 0) : 0;
 	}
 
 	/**
@@ -226,7 +226,7 @@ final class SplitVote {
 		// An early retry has not waited for the farthest node, so assume the worst.
 		long own = (this.earlyRetries > 0) ? Math.max(this.rejectedAfter, lateVoteNanos()) : this.rejectedAfter;
 		long roundTrip = Math.min(2 * Math.max(own, MIN_GRACE_NANOS / GRACE_ROUND_TRIPS), Nanos.of(this.maxRoundTrip));
-		long end = this.backoff.startedAt + nanosToResolve(roundTrip) + roundTrip;
+		long end = this.backoff.startedAt() + nanosToResolve(roundTrip) + roundTrip;
 		return (this.split != null) ? Math.max(end - now, 0) : 0;
 	}
 

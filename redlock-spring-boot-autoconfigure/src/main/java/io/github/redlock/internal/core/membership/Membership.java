@@ -39,9 +39,9 @@ import org.slf4j.Logger;
  * 3 while another locks 2 and 4.
  * <p>
  * Every instance periodically writes a {@link Heartbeat} to its nodes and reads the
- * heartbeats of its {@link Peer peers}. This check is only diagnostic and never delays or
- * rejects a lock call. A confirmed conflict either fails the startup or is reported
- * through an error log and an event.
+ * heartbeats of its {@link Peer peers}. After the startup, this check is only diagnostic,
+ * and never delays or rejects a lock call. A confirmed conflict either fails the startup
+ * or is reported through an error log and an event.
  * <p>
  * Thread-safe.
  */

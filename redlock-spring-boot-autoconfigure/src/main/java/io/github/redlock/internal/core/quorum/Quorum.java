@@ -32,7 +32,7 @@ public final class Quorum {
 	 */
 	final AtomicInteger available;
 
-	private final String name;
+	public final String name;
 
 	public Quorum(String name, List<String> nodes) {
 		if (nodes.isEmpty()) {

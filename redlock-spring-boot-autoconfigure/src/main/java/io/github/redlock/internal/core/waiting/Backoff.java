@@ -55,9 +55,9 @@ public final class Backoff {
 
 	private static final long MAX_ENTRY_LIFETIME_NANOS = Duration.ofHours(1).toNanos();
 
-	public final long startedAt;
-
 	private final LockSettings settings;
+
+	private long startedAt;
 
 	private boolean boundedByTime;
 
@@ -85,6 +85,15 @@ public final class Backoff {
 		long jitter = Nanos.of(settings.retryJitter());
 		long offset = (jitter > 0) ? random.nextLong(-jitter, jitter + 1) : 0;
 		return Math.max(Nanos.of(settings.retryDelay()) + offset, MIN_PAUSE_NANOS);
+	}
+
+	public long startedAt() {
+		return this.startedAt;
+	}
+
+	/** Let the wait begin again, before the first attempt. */
+	public void restart(long now) {
+		this.startedAt = now;
 	}
 
 	public int retries() {

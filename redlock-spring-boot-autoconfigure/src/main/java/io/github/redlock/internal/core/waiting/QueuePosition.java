@@ -117,7 +117,7 @@ public final class QueuePosition {
 		if (!hasTicket()) {
 			return null;
 		}
-		long skip = (this.settings.isRead() && now - backoff.startedAt >= LONG_WAIT_NANOS) ? SKIP_NANOS : 0;
+		long skip = (this.settings.isRead() && now - backoff.startedAt() >= LONG_WAIT_NANOS) ? SKIP_NANOS : 0;
 		this.skipUntil = now + skip;
 		return this.queues.register(this.ticket, this.waiter,
 				backoff.entryLifetime(this.queues.countPolling()).plusNanos(skip));

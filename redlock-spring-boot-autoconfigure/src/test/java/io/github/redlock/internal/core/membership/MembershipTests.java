@@ -15,8 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockOptions;
 import io.github.redlock.NodeConflictPolicy;
+import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.core.node.MembershipStore;
 import io.github.redlock.internal.redis.ImmediateLockNode;
 import io.github.redlock.internal.redis.ScriptedRedis;
@@ -29,6 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Tests for {@link Membership} that run the production Lua scripts in virtual time. */
 class MembershipTests {
@@ -49,12 +56,62 @@ class MembershipTests {
 	private CompletableFuture<?> connections = CompletableFuture.completedFuture(null);
 
 	@Test
-	void lockCallsDoNotWaitForStartupCheck() {
+	void newClientContactsNoNodeBeforeItIsNeeded() {
+		DefaultRedlock redlock = builder("a1 a2 a3").create().redlock();
+		advanceSeconds(60);
+		assertThat(this.servers.get(1).pttl("fence:{0}:nodes:redlock:instances")).isNotPositive();
+		assertThat(LogCapture.during(redlock::awaitStartup)).isEmpty();
+		assertThat(this.servers.get(1).pttl("fence:{0}:nodes:redlock:instances")).isPositive();
+	}
+
+	@Test
+	void firstLocksWaitForCheckAndKeepTheirWaitTime() {
+		this.connections = new CompletableFuture<>();
+		DefaultRedlock cold = builder("a1 a2 a3").create().redlock();
+		LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
+		List<CompletableFuture<LockHandle>> calls = List.of(cold.acquireAsync("a", options),
+				cold.acquireAsync("a", options));
+		advanceSeconds(10);
+		assertThat(calls).noneMatch(CompletableFuture::isDone);
+		this.connections.complete(null);
+		advanceSeconds(1);
+		assertThat(calls).filteredOn(CompletableFuture::isDone).hasSize(1);
+		calls.forEach((call) -> call.thenAccept(LockHandle::releaseAsync));
+		advanceSeconds(1);
+		assertThat(calls).allSatisfy((call) -> assertThat(call).isCompleted());
+	}
+
+	@Test
+	void conflictFailsFirstLockAndThenStartup() {
 		start("a1 a2 a3");
-		DefaultRedlock checking = start("a1 a2 a4");
-		assertThat(checking.tryAcquire("free")).isPresent();
-		assertThat(checking.startupConflict()).isNotDone();
-		assertThat(this.time.elapsed()).isZero();
+		DefaultRedlock wrong = builder("a1 a2 a4").create().redlock();
+		for (int call = 0; call < 2; call++) {
+			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> wrong.tryAcquire("free"))
+				.withCauseInstanceOf(RedlockConfigurationException.class)
+				.matches((ex) -> ex.getReason() == LockNotAcquiredException.Reason.ERROR && ex.getAttempts().isEmpty());
+		}
+		assertThatExceptionOfType(RedlockConfigurationException.class).isThrownBy(wrong::awaitStartup)
+			.withMessageContaining("is incompatible");
+		assertThatIllegalStateException().isThrownBy(() -> wrong.acquire("free")).withMessageContaining("closed");
+	}
+
+	@Test
+	void forcedReleaseWaitsForCheck() {
+		start("a1 a2 a3");
+		DefaultRedlock wrong = builder("a1 a2 a4").create().redlock();
+		assertThatExceptionOfType(RedlockConfigurationException.class).isThrownBy(() -> wrong.forceRelease("a"));
+	}
+
+	@Test
+	void cancellationAndClosingEndWaitForCheck() {
+		this.connections = new CompletableFuture<>();
+		DefaultRedlock cold = builder("a1 a2 a3").create().redlock();
+		cold.acquireAsync("a").cancel(true);
+		CompletableFuture<LockHandle> waiting = cold.acquireAsync("b");
+		assertThat(cold.active().countWaiting()).isOne();
+		cold.close();
+		advanceSeconds(0);
+		assertThat(waiting).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("closed");
 	}
 
 	@Test
@@ -182,15 +239,18 @@ class MembershipTests {
 	 * An address that begins with {@code x} refuses heartbeats.
 	 */
 	private DefaultRedlock start(String addresses) {
-		DefaultRedlock redlock = TestClients.builder()
+		DefaultRedlock redlock = builder(addresses).assemble();
+		advanceSeconds(0);
+		return redlock;
+	}
+
+	private DefaultRedlockBuilder builder(String addresses) {
+		return TestClients.builder()
 			.nodes(Stream.of(addresses.split(" ")).map(Node::new).toList())
 			.time(this.time)
 			.random(this.random)
 			.listener(this.recorder)
-			.onConflictingNodes(NodeConflictPolicy.FAIL)
-			.assemble();
-		advanceSeconds(0);
-		return redlock;
+			.onConflictingNodes(NodeConflictPolicy.FAIL);
 	}
 
 	private void advanceSeconds(int seconds) {
