@@ -5,9 +5,19 @@
 
 package io.github.redlock.integration;
 
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.github.redlock.NoQuorumException;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockMetricsAutoConfiguration;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.support.RedisServers;
+import io.micrometer.core.instrument.Clock;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.tracer.common.SpanContext;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
@@ -18,6 +28,8 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests a client that other beans need while Spring holds the lock of its bean factory.
@@ -26,6 +38,8 @@ class EarlyClientIT {
 
 	@AutoClose
 	private final RedisServers servers = new RedisServers(1);
+
+	private final List<Thread> measuringThreads = new CopyOnWriteArrayList<>();
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
@@ -49,6 +63,44 @@ class EarlyClientIT {
 			.withInitializer(
 					(context) -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
 			.run((context) -> assertThat(context.getBean(DefaultRedlock.class).startupConflict()).isDone());
+	}
+
+	@Test
+	void earlyLockRecordsFirstMetricOnItsOwnThread() {
+		this.servers.close();
+		withExemplars().withBean(Migration.class)
+			.run((context) -> assertThat(context).getFailure()
+				.hasStackTraceContaining(NoQuorumException.class.getName()));
+		assertThat(this.measuringThreads).startsWith(Thread.currentThread());
+	}
+
+	/**
+	 * The metric could deadlock with a thread of the application that waits for the
+	 * tracer.
+	 */
+	@Test
+	void recordsNoMetricWithoutEarlyLock() {
+		withExemplars().run((context) -> assertThat(context).hasNotFailed());
+		assertThat(this.measuringThreads).isEmpty();
+	}
+
+	@Test
+	void earlyLockLeavesNoTemporaryMeter() {
+		withExemplars().withBean(Migration.class)
+			.run((context) -> assertThat(context.getBean(PrometheusMeterRegistry.class).scrape())
+				.contains("redlock_acquire")
+				.doesNotContain("redlock_startup"));
+	}
+
+	private ApplicationContextRunner withExemplars() {
+		SpanContext spans = mock(SpanContext.class);
+		given(spans.isCurrentSpanSampled()).will((call) -> {
+			this.measuringThreads.add(Thread.currentThread());
+			return false;
+		});
+		return this.runner.withConfiguration(AutoConfigurations.of(RedlockMetricsAutoConfiguration.class))
+			.withBean(PrometheusMeterRegistry.class, () -> new PrometheusMeterRegistry(PrometheusConfig.DEFAULT,
+					new PrometheusRegistry(), Clock.SYSTEM, spans));
 	}
 
 	private boolean hasHeartbeat() {

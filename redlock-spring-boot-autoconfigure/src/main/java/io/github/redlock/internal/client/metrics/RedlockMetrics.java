@@ -74,6 +74,24 @@ public final class RedlockMetrics implements RedlockObserver {
 		return new RedlockMetrics(this.registry, name, this.activeLocks);
 	}
 
+	/**
+	 * Record and discard a measurement. With Prometheus, the first measurement of the
+	 * application looks up the tracer for its exemplar, which needs the lock of the bean
+	 * factory. A servlet filter that locks in its constructor holds that lock. If an I/O
+	 * or timer thread measured first, it would wait for the filter, which waits for that
+	 * thread.
+	 */
+	@Override
+	public void warmUp() {
+		Counter temporary = this.registry.counter("redlock.startup");
+		try {
+			temporary.increment();
+		}
+		finally {
+			this.registry.remove(temporary);
+		}
+	}
+
 	/** Register the gauges of a node set. */
 	public void bind(RedlockSet set) {
 		Tags tags = Tags.of("set", set.name());

@@ -30,6 +30,13 @@ public interface RedlockObserver {
 	}
 
 	/**
+	 * Initialize whatever the first measurement would initialize, on a thread that is
+	 * about to wait for the client's first connections.
+	 */
+	default void warmUp() {
+	}
+
+	/**
 	 * Record a successful acquisition.
 	 * @param name the lock name, or an empty string
 	 * @param took the duration of the acquisition
