@@ -6,7 +6,7 @@
 #   full    the same application with Spring MVC, Actuator, Reactor, Lettuce and its own Redis connection
 #   nodes   the precompiled Redis node tests of the main build
 #
-# The oldest and the newest Spring Boot also have a row for side-effects/run.sh.
+# The oldest and the newest Spring Boot also have a row for each suite of side-effects/run.sh.
 #
 # Usage:
 #   verification/compatibility/run.sh           run all rows
@@ -84,10 +84,10 @@ JAVA_HOME=$build_java ../../mvnw "${maven[@]:1}" -q -f ../.. install -DskipTests
 
 # These checks do not depend on timing, so they use the processors while the other rows wait for their servers.
 declare -A side_effects
-for boot in "${boots[0]}" "$newest"; do
-	[[ "$boot side-effects" =~ $filter ]] || continue
-	nice -n 19 side-effects/run.sh "$boot" "${maven[@]}" &
-	side_effects[$boot]=$!
+for row in {"${boots[0]}","$newest"}\ {side-effects,displaced-jedis}; do
+	[[ $row =~ $filter ]] || continue
+	nice -n 19 side-effects/run.sh "${row#* }" "${row% *}" "${maven[@]}" &
+	side_effects[$row]=$!
 done
 for boot in "${boots[@]}"; do
 	run "$build_java" "$boot" bare ""
@@ -101,12 +101,11 @@ for kind in full nodes; do
 		run "$build_java" "$newest" $kind "$server"
 	done
 done
-for boot in "${boots[0]}" "$newest"; do
-	[[ -n ${side_effects[$boot]:-} ]] || continue
+for row in "${!side_effects[@]}"; do
 	matched=1
 	result=passed
-	wait "${side_effects[$boot]}" || { result=FAILED failed=1; }
-	echo "| $boot | | | | | | side effects | $result |" | tee -a "$table"
+	wait "${side_effects[$row]}" || { result=FAILED failed=1; }
+	echo "| ${row% *} | | | | | | ${row#* } | $result |" | tee -a "$table"
 done
 if (( !matched )); then
 	echo "No row matches '$filter'." >&2

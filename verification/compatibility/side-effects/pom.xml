@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
 	<modelVersion>4.0.0</modelVersion>
 
-	<!-- Resolves the classpaths of typical applications for run.sh. Each profile but the first is one application. -->
+	<!-- Resolves the classpaths of typical applications for run.sh. Most profiles are one application. -->
 	<groupId>com.example</groupId>
 	<artifactId>side-effects</artifactId>
 	<version>1</version>
@@ -139,6 +139,46 @@
 				<dependency>
 					<groupId>org.springframework.boot</groupId>
 					<artifactId>spring-boot-starter-kafka</artifactId>
+				</dependency>
+			</dependencies>
+		</profile>
+		<!-- JetCache brings Jedis, as a common module of the application could. -->
+		<profile>
+			<id>indirect-jedis</id>
+			<dependencies>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-starter-data-redis</artifactId>
+					<exclusions>
+						<exclusion>
+							<groupId>io.lettuce</groupId>
+							<artifactId>lettuce-core</artifactId>
+						</exclusion>
+					</exclusions>
+				</dependency>
+				<dependency>
+					<groupId>com.alicp.jetcache</groupId>
+					<artifactId>jetcache-redis</artifactId>
+					<version>2.7.8</version>
+				</dependency>
+			</dependencies>
+		</profile>
+		<!-- The last two profiles are additions to indirect-jedis. -->
+		<profile>
+			<id>sessions</id>
+			<dependencies>
+				<dependency>
+					<groupId>org.springframework.session</groupId>
+					<artifactId>spring-session-data-redis</artifactId>
+				</dependency>
+			</dependencies>
+		</profile>
+		<profile>
+			<id>own-jedis</id>
+			<dependencies>
+				<dependency>
+					<groupId>redis.clients</groupId>
+					<artifactId>jedis</artifactId>
 				</dependency>
 			</dependencies>
 		</profile>

@@ -67,6 +67,11 @@ public final class RedlockAutoConfiguration {
 	}
 
 	@Bean
+	static BeanFactoryPostProcessor redlockDisplacedJedisCheck(Environment environment) {
+		return new DisplacedJedisCheck(environment);
+	}
+
+	@Bean
 	RedlockFactory redlockFactory(RedlockProperties properties, ApplicationContext context) {
 		new RedlockPropertyMapper(properties, context.getEnvironment()).check();
 		return new RedlockFactory(properties, context);
