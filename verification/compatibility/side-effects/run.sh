@@ -60,5 +60,6 @@ else
 		[[ $application != kafka || $boot == 3.* ]] || application=kafka-4
 		compare "$application" starter
 	done
+	compare dbcp2 starter --spring.data.redis.repositories.enabled=false
 fi
 exit $failed

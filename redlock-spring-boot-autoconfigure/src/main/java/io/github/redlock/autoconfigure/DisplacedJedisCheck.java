@@ -39,6 +39,8 @@ import org.springframework.util.ClassUtils;
  */
 record DisplacedJedisCheck(Environment environment) implements BeanFactoryPostProcessor {
 
+	static final String REDIS_SESSIONS = "org.springframework.session.data.redis.RedisSessionRepository";
+
 	private static final Logger logger = LoggerFactory.getLogger(DisplacedJedisCheck.class);
 
 	private static final String PROBLEM = "spring.data.redis.* has an address, but Spring Boot has created no Redis connection."
@@ -64,7 +66,7 @@ record DisplacedJedisCheck(Environment environment) implements BeanFactoryPostPr
 			return;
 		}
 		if (!isTest(beans)) {
-			if (present.test("org.springframework.session.data.redis.RedisSessionRepository")) {
+			if (present.test(REDIS_SESSIONS)) {
 				throw new RedlockConfigurationException(PROBLEM + " Sessions would not be stored in Redis.",
 						ACTION + " Otherwise, remove the address or spring-session-data-redis.");
 			}

@@ -7,6 +7,7 @@ package io.github.redlock.autoconfigure;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 import io.github.redlock.internal.redis.connection.NodeDriver;
@@ -15,6 +16,7 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.ClassUtils;
 
@@ -22,8 +24,7 @@ import org.springframework.util.ClassUtils;
  * Keeps Spring Boot 3.5 from configuring a Jedis connection to {@code localhost} for an
  * application that has not asked for one. That happens if the starter supplies Jedis and
  * another library, such as DBCP2, supplies commons-pool2. The starter's Jedis is
- * recognized by its missing JSON libraries. Any {@code spring.data.redis} property counts
- * as asking.
+ * recognized by its missing JSON libraries.
  */
 final class JedisFactoryBackOff implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
@@ -38,15 +39,28 @@ final class JedisFactoryBackOff implements ApplicationContextInitializer<Configu
 	public void initialize(ConfigurableApplicationContext context) {
 		Predicate<String> present = (name) -> ClassUtils.isPresent(name, context.getClassLoader());
 		if (CAUSES.stream().allMatch(present) && !JSON_LIBRARIES.stream().allMatch(present)
-				&& !present.test("io.lettuce.core.RedisClient")
-				&& !Binder.get(context.getEnvironment())
-					.bind("spring.data.redis", Bindable.mapOf(String.class, Object.class))
-					.isBound()) {
+				&& !present.test("io.lettuce.core.RedisClient") && !present.test(DisplacedJedisCheck.REDIS_SESSIONS)
+				&& !requestsConnection(context.getEnvironment())) {
 			// Select the driver that is absent.
 			context.getEnvironment()
 				.getPropertySources()
 				.addLast(new MapPropertySource("redlock", Map.of("spring.data.redis.client-type", "lettuce")));
 		}
+	}
+
+	/**
+	 * Return whether any property configures or needs a connection. Unlike in
+	 * {@link DisplacedJedisCheck}, an address is not required, because an application
+	 * that only sets a password for {@code localhost} must keep its connection.
+	 */
+	private static boolean requestsConnection(Environment environment) {
+		Set<String> settings = Binder.get(environment)
+			.bind("spring.data.redis", Bindable.mapOf(String.class, Object.class))
+			.orElseGet(Map::of)
+			.keySet();
+		return settings.stream().anyMatch((name) -> !name.equals("repositories"))
+				|| "true".equalsIgnoreCase(environment.getProperty("spring.data.redis.repositories.enabled"))
+				|| "redis".equalsIgnoreCase(environment.getProperty("spring.cache.type"));
 	}
 
 }

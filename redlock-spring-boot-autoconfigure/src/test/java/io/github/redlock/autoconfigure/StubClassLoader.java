@@ -13,7 +13,11 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 final class StubClassLoader extends ClassLoader {
 
 	StubClassLoader(String addedClass, String... hiddenPackages) {
-		super(new FilteredClassLoader(hiddenPackages));
+		this(addedClass, new FilteredClassLoader(hiddenPackages));
+	}
+
+	StubClassLoader(String addedClass, ClassLoader parent) {
+		super(parent);
 		ClassWriter writer = new ClassWriter(0);
 		writer.visit(Opcodes.V17, Opcodes.ACC_PUBLIC, addedClass.replace('.', '/'), null, "java/lang/Object", null);
 		byte[] bytes = writer.toByteArray();
