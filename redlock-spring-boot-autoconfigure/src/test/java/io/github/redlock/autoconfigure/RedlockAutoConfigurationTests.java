@@ -279,7 +279,8 @@ class RedlockAutoConfigurationTests {
 			.run((context) -> {
 				assertThat(context).hasFailed();
 				assertThat(context.getStartupFailure()).hasRootCauseInstanceOf(RedlockConfigurationException.class)
-					.hasStackTraceContaining("Jedis is not on the classpath");
+					.hasStackTraceContaining("Jedis is not on the classpath")
+					.hasStackTraceContaining("test scope");
 			});
 	}
 

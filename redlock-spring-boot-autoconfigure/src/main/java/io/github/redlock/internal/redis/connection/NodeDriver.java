@@ -45,7 +45,8 @@ public interface NodeDriver {
 		boolean useJedis = Objects.requireNonNullElse(jedis, hasJedis || !hasLettuce);
 		if (useJedis && !hasJedis) {
 			throw new RedlockConfigurationException(property + " is set, but Jedis is not on the classpath.",
-					"Add io.github.redlock:redlock-spring-boot-starter or redis.clients:jedis.");
+					"Add io.github.redlock:redlock-spring-boot-starter or redis.clients:jedis."
+							+ " If your Maven POM declares Jedis with the test scope, remove that scope, because it also applies to the starter's Jedis.");
 		}
 		if (useJedis && !ClassUtils.isPresent(JEDIS_6, null)) {
 			throw new RedlockConfigurationException(
