@@ -2,11 +2,12 @@
 # Builds the starter once and tests the same jars with different Spring Boot, Java and Redis versions. The results are
 # printed as a table and saved to target/table.md. Each row runs one suite on real servers:
 #
-#   bare    the application in this directory, with only the starter
-#   full    the same application with Spring MVC, Actuator, Reactor, Lettuce and its own Redis connection
-#   nodes   the precompiled Redis node tests of the main build
+#   bare         the application in this directory, with only the starter
+#   full         the same application with Spring MVC, Actuator, Reactor, Lettuce and its own Redis connection
+#   nodes        the precompiled Redis node tests of the main build
+#   production   an application with Security, JPA, Redis caches and sessions, Prometheus, tracing and a filter that locks
 #
-# The oldest and the newest Spring Boot also have a row for each suite of side-effects/run.sh.
+# Only the oldest and the newest Spring Boot have a production row, and a row for each suite of side-effects/run.sh.
 #
 # Usage:
 #   verification/compatibility/run.sh           run all rows
@@ -43,7 +44,7 @@ is_documented() {
 	grep -qE "^\| $boot \|.*\| $jedis \| ${lettuce/#-/.*} \|.* ${server%.*}" ../../docs/reference/compatibility.md
 }
 
-# run <java home> <boot version> <bare|full|nodes> <server executable or ""> [maven option]...
+# run <java home> <boot version> <suite> <server executable or ""> [maven option]...
 run() {
 	local home=$1 boot=$2 kind=$3 server=$4
 	shift 4
@@ -61,6 +62,10 @@ run() {
 	case $kind in
 		bare) options+=(-Dbare) ;;
 		nodes) options+=(-Pnodes) ;;
+		production)
+			options+=(-Dbare -Pproduction '-Dtest=VersionTests,ProductionTests')
+			[[ $boot == 3.* ]] || options+=(-Pproduction-4)
+			;;
 	esac
 	local result=passed start=$SECONDS
 	JAVA_HOME=$home "${maven[@]}" "${options[@]}" "$@" test > "$log" 2>&1 || result="FAILED, see $log"
@@ -95,6 +100,9 @@ for boot in "${boots[@]}"; do
 		run "$home" "$boot" full ""
 	done
 	run "$build_java" "$boot" nodes ""
+done
+for boot in "${boots[0]}" "$newest"; do
+	run "$build_java" "$boot" production ""
 done
 for kind in full nodes; do
 	for server in "$servers"/*/redis-server; do
