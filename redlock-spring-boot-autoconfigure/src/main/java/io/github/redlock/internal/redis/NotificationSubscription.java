@@ -52,8 +52,8 @@ final class NotificationSubscription implements Cancellable {
 	private final NotificationSource.Listener listener;
 
 	/**
-	 * The number of times that the node has denied permission to subscribe. The count is
-	 * shared with earlier subscriptions to the same node.
+	 * The number of times that the node has denied permission to subscribe since it last
+	 * granted it. The count is shared with earlier subscriptions to the same node.
 	 */
 	private final AtomicInteger denials;
 
@@ -134,6 +134,7 @@ final class NotificationSubscription implements Cancellable {
 			// that means that the driver has reconnected.
 			if (this.missedHeartbeats.getAndSet(0) == 0 || !this.confirmed) {
 				this.confirmed = true;
+				NotificationSubscription.this.denials.set(0);
 				NotificationSubscription.this.listener.onSubscribed();
 			}
 		}

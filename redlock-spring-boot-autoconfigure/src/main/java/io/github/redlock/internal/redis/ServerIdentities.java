@@ -8,7 +8,6 @@ package io.github.redlock.internal.redis;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -16,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.github.redlock.internal.core.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.RecentWarnings;
+import io.github.redlock.internal.core.concurrent.SystemTimeSource;
 import io.github.redlock.internal.redis.script.ServerInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +43,7 @@ final class ServerIdentities {
 
 	private final Map<String, Boolean> mayLoseKeys = new ConcurrentHashMap<>();
 
-	private final Set<String> logged = ConcurrentHashMap.newKeySet();
+	private final RecentWarnings logged = new RecentWarnings(SystemTimeSource::systemNanoTime);
 
 	private final Map<String, CompletableFuture<?>> firstAttempts = new ConcurrentHashMap<>();
 
@@ -105,7 +106,7 @@ final class ServerIdentities {
 	}
 
 	/**
-	 * Record a configuration problem and log it once.
+	 * Record a configuration problem and log it at most once per hour.
 	 * @return an exception that explains why the node cannot be used
 	 */
 	Throwable report(String node, String description) {

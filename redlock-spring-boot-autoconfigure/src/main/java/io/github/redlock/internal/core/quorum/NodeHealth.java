@@ -6,8 +6,6 @@
 package io.github.redlock.internal.core.quorum;
 
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -18,6 +16,7 @@ import io.github.redlock.event.NodeUpEvent;
 import io.github.redlock.event.QuorumLostEvent;
 import io.github.redlock.event.QuorumRegainedEvent;
 import io.github.redlock.internal.core.concurrent.BackgroundLogger;
+import io.github.redlock.internal.core.concurrent.RecentWarnings;
 import io.github.redlock.internal.core.concurrent.TimeSource;
 import io.github.redlock.internal.core.event.EventDispatcher;
 import io.github.redlock.internal.core.node.Vote;
@@ -37,8 +36,9 @@ import org.slf4j.Logger;
  * loop. A single timeout also triggers a probe, so that a dead connection is detected and
  * replaced early.
  * <p>
- * Each failure reason is logged as a warning only once per outage. An outage ends when
- * the node responds to a lock request again.
+ * Each failure reason is logged as a warning once per outage, and again every hour. An
+ * outage ends when the node responds to a lock request again or, because an idle client
+ * sends none, when the node has been available for a minute.
  * <p>
  * Thread-safe.
  */
@@ -53,7 +53,7 @@ public final class NodeHealth {
 	 */
 	static final long MAX_BACKOFF_NANOS = Duration.ofMillis(500).toNanos();
 
-	private static final int MAX_REASONS = 20;
+	private static final long RECOVERY_NANOS = Duration.ofMinutes(1).toNanos();
 
 	private static final Logger logger = BackgroundLogger.of(NodeHealth.class);
 
@@ -77,13 +77,13 @@ public final class NodeHealth {
 	/**
 	 * The reasons that have already been logged for the node being unavailable.
 	 */
-	private final Set<String> loggedReasons = ConcurrentHashMap.newKeySet();
+	private final RecentWarnings loggedReasons;
 
 	/**
 	 * The errors with which the node has rejected requests while it was available. They
-	 * are remembered so that each error is logged only once.
+	 * are remembered so that each error is logged only once per hour.
 	 */
-	private final Set<String> loggedRejections = ConcurrentHashMap.newKeySet();
+	private final RecentWarnings loggedRejections;
 
 	/** The time at which the node last became available or unavailable. */
 	private volatile long changedAt;
@@ -115,6 +115,8 @@ public final class NodeHealth {
 		this.events = events;
 		this.quorum = quorum;
 		this.probe = probe;
+		this.loggedReasons = new RecentWarnings(time::nanoTime);
+		this.loggedRejections = new RecentWarnings(time::nanoTime);
 		this.changedAt = time.nanoTime();
 	}
 
@@ -269,6 +271,9 @@ public final class NodeHealth {
 		boolean changed = this.available.compareAndSet(true, false);
 		boolean quorumLost = false;
 		if (changed) {
+			if (unchangedFor().toNanos() >= RECOVERY_NANOS) {
+				this.loggedReasons.clear();
+			}
 			this.changedAt = this.time.nanoTime();
 			quorumLost = this.quorum.available.decrementAndGet() == this.quorum.size - 1;
 			this.events.fire(NodeDownEvent.class, (set) -> new NodeDownEvent(set, this.node, failure.error()));
@@ -284,7 +289,7 @@ public final class NodeHealth {
 
 	private void logUnavailable(Vote.Failed failure, boolean changed) {
 		String reason = failure.describe();
-		if (this.loggedReasons.size() < MAX_REASONS && this.loggedReasons.add(reason)) {
+		if (this.loggedReasons.add(reason)) {
 			logger.warn("Redis node {} is unavailable: {}{}. {}.", this.node, reason, failure.quoteReply(),
 					this.quorum);
 		}
@@ -298,7 +303,7 @@ public final class NodeHealth {
 	 * on the other nodes, but the lock then tolerates fewer node failures.
 	 */
 	private void logRejection(Vote.Failed failure) {
-		if (this.loggedRejections.size() < MAX_REASONS && this.loggedRejections.add(String.valueOf(failure.error()))) {
+		if (this.loggedRejections.add(String.valueOf(failure.error()))) {
 			logger.warn("Redis node {} rejected a request and does not count toward the quorum for it", this.node,
 					failure.error());
 		}

@@ -16,6 +16,9 @@ import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,6 +60,26 @@ class NodeHealthTests {
 				"Redis node n1 is unavailable: out of memory (OOM). redlock: 2 of 3 nodes available, quorum 2.");
 	}
 
+	@ParameterizedTest
+	@EnumSource(names = { "REJECTED", "UNREACHABLE" })
+	void logsLastingFailureOncePerHour(FailureReason reason) {
+		assertThat(LogCapture.during(() -> {
+			for (int minute = 0; minute < 150; minute++) {
+				fail(reason, "failure", "cause");
+				advance(60_000);
+			}
+		})).hasSize(3);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "59000,0", "60000,1" })
+	void idleClientLogsSecondOutageUnlessNodeIsFlapping(long availableMillis, int warnings) {
+		fail(FailureReason.UNREACHABLE, "refused", "gone");
+		this.health.probed(Vote.Granted.INSTANCE);
+		advance(availableMillis);
+		assertThat(LogCapture.during(() -> fail(FailureReason.UNREACHABLE, "refused", "gone"))).hasSize(warnings);
+	}
+
 	@Test
 	void limitsNumberOfLoggedFailureReasons() {
 		List<String> warnings = LogCapture.during(() -> {
@@ -66,6 +89,8 @@ class NodeHealthTests {
 			}
 		});
 		assertThat(warnings).hasSize(40);
+		advance(3_600_000);
+		assertThat(LogCapture.during(() -> fail(FailureReason.REJECTED, "later", "cause"))).hasSize(1);
 	}
 
 	@Test

@@ -1,0 +1,57 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.redis;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+import ch.qos.logback.classic.Level;
+import io.github.redlock.internal.core.node.NotificationSource;
+import io.github.redlock.internal.redis.driver.DriverConnection;
+import io.github.redlock.support.LogCapture;
+import org.junit.jupiter.api.Test;
+import redis.clients.jedis.exceptions.JedisAccessControlException;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.BDDMockito.willThrow;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.timeout;
+import static org.mockito.Mockito.verify;
+
+/** Tests how a {@link NotificationSubscription} recovers. */
+class NotificationSubscriptionTests {
+
+	private final AtomicInteger denials = new AtomicInteger();
+
+	@Test
+	void warnsAgainIfPermissionIsDeniedAfterItWasGranted() {
+		for (int incident = 0; incident < 2; incident++) {
+			assertThat(
+					LogCapture.during(NotificationSubscription.class.getName(), Level.WARN,
+							() -> assertSubscribesAfter(
+									new JedisAccessControlException("NOPERM No permissions to access a channel"))))
+				.hasSize(1);
+		}
+	}
+
+	private void assertSubscribesAfter(Throwable failure) {
+		DriverConnection connection = mock(DriverConnection.class);
+		willThrow(failure).willAnswer((call) -> {
+			call.<DriverConnection.Listener>getArgument(1).onChannelSubscribed(new byte[0], 1);
+			return null;
+		}).given(connection).listen(any(), any());
+		NotificationSource.Listener listener = mock(NotificationSource.Listener.class);
+		NotificationSubscription subscription = new NotificationSubscription("node", () -> connection, "channel",
+				listener, this.denials);
+		try {
+			verify(listener, timeout(20_000)).onSubscribed();
+		}
+		finally {
+			subscription.cancel();
+		}
+	}
+
+}
