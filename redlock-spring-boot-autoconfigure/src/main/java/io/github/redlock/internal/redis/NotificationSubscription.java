@@ -75,7 +75,8 @@ final class NotificationSubscription implements Cancellable {
 				try (DriverConnection connection = this.opener.get()) {
 					new Session().maintain(connection);
 				}
-				catch (RuntimeException ex) {
+				catch (RuntimeException | OutOfMemoryError ex) {
+					// At the thread limit, Jedis cannot start the thread that reads.
 					awaitCancellation(reportFailure(ex));
 				}
 			}
@@ -90,7 +91,7 @@ final class NotificationSubscription implements Cancellable {
 	}
 
 	/** Log a failure and return the delay before the next connection attempt. */
-	private long reportFailure(RuntimeException error) {
+	private long reportFailure(Throwable error) {
 		int denied = (ServerError.of(error) == ServerError.NOPERM) ? this.denials.incrementAndGet() : 0;
 		logger.atLevel((denied == 1) ? Level.WARN : Level.DEBUG)
 			.log("Cannot subscribe to notifications on Redis node {}; waiters poll instead: {}", this.node,

@@ -37,6 +37,11 @@ class NotificationSubscriptionTests {
 		}
 	}
 
+	@Test
+	void subscribesAgainAfterDriverCouldNotStartThread() {
+		assertSubscribesAfter(new OutOfMemoryError("unable to create native thread"));
+	}
+
 	private void assertSubscribesAfter(Throwable failure) {
 		DriverConnection connection = mock(DriverConnection.class);
 		willThrow(failure).willAnswer((call) -> {

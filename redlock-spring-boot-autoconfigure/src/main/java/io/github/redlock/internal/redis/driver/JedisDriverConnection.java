@@ -127,11 +127,12 @@ final class JedisDriverConnection extends DriverConnection {
 	@Override
 	public void listen(String channel, Listener listener) {
 		JedisSubscriber started = new JedisSubscriber(this.nativeConnection, listener);
-		this.subscriber = started;
 		DaemonThreads.create("redlock-notices-" + this.node, () -> {
 			started.read(channel);
 			super.close();
 		}).start();
+		// If the thread cannot be started, close() must release the connection itself.
+		this.subscriber = started;
 	}
 
 	@Override
