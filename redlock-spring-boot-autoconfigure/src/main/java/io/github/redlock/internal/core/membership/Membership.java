@@ -267,9 +267,13 @@ public final class Membership implements ActiveLocks.KeyListener {
 	private synchronized void finish(long number, long sentAt, Map<MembershipStore, Reply> replies) {
 		if (number > this.evaluated && this.state != State.STOPPED) {
 			this.evaluated = number;
-			evaluate(replies);
-			long interval = (this.state == State.STARTING) ? this.periodNanos / STARTUP_RATE : this.periodNanos;
-			this.nodes.time.schedule(sentAt + interval - this.nodes.time.nanoTime(), this::beat);
+			try {
+				evaluate(replies);
+			}
+			finally {
+				long interval = (this.state == State.STARTING) ? this.periodNanos / STARTUP_RATE : this.periodNanos;
+				this.nodes.time.schedule(sentAt + interval - this.nodes.time.nanoTime(), this::beat);
+			}
 		}
 	}
 

@@ -6,9 +6,11 @@
 package io.github.redlock.internal.core.membership;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +54,8 @@ class MembershipTests {
 		.toList();
 
 	private final Set<String> hungAddresses = new HashSet<>();
+
+	private final Queue<Error> errors = new ArrayDeque<>();
 
 	private CompletableFuture<?> connections = CompletableFuture.completedFuture(null);
 
@@ -112,6 +116,15 @@ class MembershipTests {
 		cold.close();
 		advanceSeconds(0);
 		assertThat(waiting).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("closed");
+	}
+
+	@Test
+	void heartbeatsContinueAfterErrorInEvaluation() {
+		builder("a1").assemble();
+		this.errors.add(new InternalError());
+		assertThatExceptionOfType(InternalError.class).isThrownBy(() -> advanceSeconds(0));
+		advanceSeconds(60);
+		assertThat(this.servers.get(1).pttl("fence:{0}:nodes:redlock:instances")).isPositive();
 	}
 
 	@Test
@@ -287,6 +300,10 @@ class MembershipTests {
 		@Override
 		public CompletionStage<List<String>> exchange(String group, String instance, String record, Duration lifetime,
 				String marker) {
+			Error error = MembershipTests.this.errors.poll();
+			if (error != null) {
+				throw error;
+			}
 			if (name().startsWith("x")) {
 				return CompletableFuture.failedFuture(new IllegalStateException("refused"));
 			}

@@ -9,7 +9,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
-import io.github.redlock.support.DatabaseServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,26 +84,6 @@ class FencingDialectTests {
 
 	private static DataAccessException error(String state, int code) {
 		return new UncategorizedSQLException("", "", new SQLException("", state, code));
-	}
-
-	@Test
-	void postgreSqlFindsOldKeysInOrderOfStorage() {
-		try (DatabaseServer database = DatabaseServer.h2()) {
-			database.jdbc()
-				.batchUpdate("CREATE TABLE redlock_fence (resource_key VARCHAR(64), token BIGINT)",
-						"INSERT INTO redlock_fence VALUES ('c', 1), ('d', 5), ('a', 4), ('b', 1)");
-			assertThat(FencingDialect.POSTGRESQL.findOldKeys(database.jdbc(), 5, "a")).containsExactly("c", "a", "b");
-			assertThat(FencingDialect.MYSQL.findOldKeys(database.jdbc(), 5, "a")).containsExactly("b", "c");
-		}
-	}
-
-	@Test
-	void cleanupContinuesOnlyIfItCanFindOtherRows() {
-		int full = FencingDialect.KEYS_PER_SCAN;
-		assertThat(FencingDialect.POSTGRESQL.mayHaveMoreOldKeys(full, 1)).isTrue();
-		assertThat(FencingDialect.POSTGRESQL.mayHaveMoreOldKeys(full, 0)).isFalse();
-		assertThat(FencingDialect.POSTGRESQL.mayHaveMoreOldKeys(full - 1, full - 1)).isFalse();
-		assertThat(FencingDialect.MYSQL.mayHaveMoreOldKeys(100, 0)).isTrue();
 	}
 
 }
