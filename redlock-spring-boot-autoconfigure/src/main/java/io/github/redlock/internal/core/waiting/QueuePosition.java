@@ -139,6 +139,14 @@ public final class QueuePosition {
 				&& this.queue.isBehindRejectedReader(this.ticket, now);
 	}
 
+	/**
+	 * Shorten the pause after a skipped poll. Pauses grow with the number of waiters, and
+	 * could otherwise outlast the entries of the last attempt.
+	 */
+	public long limitPause(long pauseNanos, long now) {
+		return Math.min(pauseNanos, this.skipUntil - now);
+	}
+
 	public void dropTicket() {
 		this.queues.unregister(this.ticket);
 		this.ticket = NO_TICKET;

@@ -7,16 +7,24 @@ package io.github.redlock.internal.core.waiting;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockMode;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
 import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
+import io.github.redlock.internal.core.node.LockMessage;
+import io.github.redlock.internal.core.node.Vote;
+import io.github.redlock.internal.core.node.VoteCallback;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
+import io.github.redlock.support.TestClients;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,6 +84,44 @@ class WaitingReaderTests {
 		assertAcquired(readers);
 		assertThat(second).isCompleted();
 		assertThat(later).noneMatch(CompletableFuture::isDone);
+	}
+
+	/**
+	 * The burst lengthens all pauses of the client, but not the entries that the nodes
+	 * already have.
+	 */
+	@Test
+	void readersKeepTheirPlacesAfterBurstOfOtherWaiters() {
+		FakeLockNode server = new FakeLockNode("busy", this.cluster.time()) {
+
+			@Override
+			public void send(LockMessage message, VoteCallback callback) {
+				if (message.request().resources().toString().contains("load")) {
+					// The scripts are too slow for so many waiters.
+					callback.accept(new Vote.Held(Duration.ofMinutes(1), 0, "", ""));
+				}
+				else {
+					super.send(message, callback);
+				}
+			}
+
+		};
+		DefaultRedlockBuilder clients = TestClients.builder()
+			.nodes(List.of(server))
+			.time(this.cluster.time())
+			.random(new Random(1));
+		Redlock busy = clients.assemble();
+		LockHandle first = clients.assemble().acquire("a", WRITE);
+		List<CompletableFuture<LockHandle>> readers = Stream.generate(() -> busy.acquireAsync("a", READ))
+			.limit(READERS)
+			.toList();
+		advance(2000);
+		clients.assemble().acquireAsync("a", WRITE);
+		IntStream.range(0, 4000).forEach((i) -> busy.acquireAsync("load" + i, WRITE));
+		advance(4000);
+		first.release();
+		advance(100);
+		assertAcquired(readers);
 	}
 
 	@ParameterizedTest
