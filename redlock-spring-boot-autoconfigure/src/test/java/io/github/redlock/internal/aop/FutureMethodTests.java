@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeoutException;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
@@ -85,6 +86,11 @@ class FutureMethodTests extends SingleResultContract implements AnnotatedMethodC
 	@Override
 	protected CompletableFuture<String> start(Variant variant, AsyncWork work) throws Exception {
 		return Methods.invoke(bean(FutureMethods.class), variant, work);
+	}
+
+	@Test
+	void stopsWaitingForLockWhenFutureTimesOut() {
+		assertStopsWaiting((result) -> result.completeExceptionally(new TimeoutException()));
 	}
 
 	private Service service() {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
@@ -30,6 +31,11 @@ class UsingAsyncTests extends SingleResultContract {
 	@Override
 	protected CompletableFuture<String> start(Variant variant, AsyncWork work) {
 		return this.redlock.usingAsync("a", variant.options(), work::apply);
+	}
+
+	@Test
+	void stopsWaitingForLockWhenFutureTimesOut() {
+		assertStopsWaiting((result) -> result.completeExceptionally(new TimeoutException()));
 	}
 
 	@Test

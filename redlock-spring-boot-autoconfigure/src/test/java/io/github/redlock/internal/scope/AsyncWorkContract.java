@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.github.redlock.LockCallback;
@@ -99,10 +100,18 @@ public abstract class AsyncWorkContract extends LockedWorkContract {
 
 	@Test
 	void stopsWaitingForLockWhenCanceled() {
+		assertStopsWaiting((result) -> result.cancel(true));
+	}
+
+	/**
+	 * Check that the work never starts if the given action ends the call's future while
+	 * the lock is held elsewhere.
+	 */
+	protected void assertStopsWaiting(Consumer<CompletableFuture<String>> end) {
 		holdElsewhere();
 		CompletableFuture<String> result = start(Variant.DEFAULT);
 		settle();
-		result.cancel(true);
+		end.accept(result);
 		settle();
 		this.cluster.nodes().forEach((node) -> node.delete("a"));
 		this.cluster.clearLogs();

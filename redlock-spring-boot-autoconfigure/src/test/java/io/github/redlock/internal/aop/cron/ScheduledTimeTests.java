@@ -39,6 +39,7 @@ import io.github.redlock.support.SecondProxyCreator;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.ObservationView;
 import io.micrometer.observation.tck.TestObservationRegistry;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -49,9 +50,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.MockedConstruction;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
+import org.springframework.aop.framework.AbstractAdvisingBeanPostProcessor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.NotReadablePropertyException;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -146,6 +151,22 @@ class ScheduledTimeTests {
 		assertThat(this.work.runs).containsExactly("job");
 		at("02:00:00", late, punctual);
 		assertThat(this.work.runs).containsExactly("job", "job");
+	}
+
+	@Test
+	void retriedReactiveJobKeepsItsScheduledTime() {
+		Instance retrying = start(MonoJob.class, ReactiveRetry.class);
+		Instance late = start(MonoJob.class);
+		this.cluster.nodes().forEach((node) -> node.refuse(true));
+		at("01:00:00", retrying);
+		this.cluster.nodes().forEach((node) -> node.refuse(false));
+		at("01:00:10");
+		assertThat(this.work.runs).isEmpty();
+		retrying.context.getBean(ReactiveRetry.class).due.tryEmitValue(true);
+		at("01:00:20");
+		assertThat(this.work.runs).hasSize(1);
+		at("01:00:30", late);
+		assertThat(this.work.runs).hasSize(1);
 	}
 
 	@Test
@@ -828,6 +849,28 @@ class ScheduledTimeTests {
 		@ScheduledLock(name = "job")
 		public Mono<Void> run() {
 			return Mono.fromRunnable(() -> this.work.run("job"));
+		}
+
+	}
+
+	/**
+	 * Subscribes again when the test says so, and thus outside the scheduler's call, as a
+	 * retry with a delay does.
+	 */
+	static class ReactiveRetry extends AbstractAdvisingBeanPostProcessor {
+
+		private static final long serialVersionUID = 1L;
+
+		private final transient Sinks.One<Boolean> due = Sinks.one();
+
+		ReactiveRetry() {
+			MethodInterceptor retry = (call) -> {
+				Mono<?> job = (Mono<?>) call.proceed();
+				return job.then().onErrorResume((error) -> this.due.asMono().then(job).then());
+			};
+			this.advisor = new DefaultPointcutAdvisor(
+					AnnotationMatchingPointcut.forMethodAnnotation(ScheduledLock.class), retry);
+			setBeforeExistingAdvisors(true);
 		}
 
 	}

@@ -14,9 +14,13 @@ import java.util.stream.IntStream;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.core.lock.Acquirer;
+import io.github.redlock.internal.core.lock.LockContext;
+import io.github.redlock.internal.core.lock.LockFixtures;
 import io.github.redlock.internal.core.node.LockMessage;
 import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.core.node.VoteCallback;
+import io.github.redlock.internal.core.options.LockSettings;
 import io.github.redlock.support.FakeLockNode;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.TestClients;
@@ -137,6 +141,17 @@ class BacklogTests {
 				.allMatch((line) -> line.startsWith("Redis node slow has 5000 unanswered lock requests"));
 			this.time.advance(Duration.ofSeconds(30));
 		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void attemptsThatFailOrTimeOutLeaveBacklog(boolean silent) {
+		LockContext context = LockFixtures.context(this.nodes, this.time);
+		this.slow.loseRequests(silent).refuse(!silent);
+		new Acquirer(context, LockSettings.DEFAULTS, () -> {
+		}).acquire(List.of("a"), LockOptions.defaults());
+		this.time.advance(SLOW);
+		assertThat(context.nodes().members).allMatch((node) -> node.pendingAttempts() == 0);
 	}
 
 	@ParameterizedTest
