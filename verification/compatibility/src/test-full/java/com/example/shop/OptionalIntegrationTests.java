@@ -135,6 +135,14 @@ class OptionalIntegrationTests {
 	}
 
 	@Test
+	void healthIsDownIfOneOfTwoNodeSetsIsDown() throws Exception {
+		this.context = this.shops.with("redlock.sets.billing.nodes=127.0.0.1:1").start(Desk.class);
+		HttpResponse<String> health = get("/actuator/health/redlock");
+		assertThat(health.statusCode()).isEqualTo(503);
+		assertThat(health.body()).contains("billing", "\"availableNodes\":3", "\"availableNodes\":0");
+	}
+
+	@Test
 	void springBoot3RegistersRedisHealthOnlyWhenConnectionIsConfigured() throws Exception {
 		assumeTrue(isSpringBoot3());
 		assertThat(get("/actuator/health/redis").statusCode()).isEqualTo(404);

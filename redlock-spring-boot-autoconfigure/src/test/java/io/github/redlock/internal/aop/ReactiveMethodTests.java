@@ -234,6 +234,11 @@ class ReactiveMethodTests extends SingleResultContract implements AnnotatedMetho
 			return this.inner.mono();
 		}
 
+		@DistributedLock(key = "#resource")
+		public Mono<String> around(String resource, Mono<String> work) {
+			return work;
+		}
+
 		@DistributedLock(key = "a", ttl = 9_000)
 		public Mono<ContextView> copyContext() {
 			return Mono.deferContextual(Mono::just);
@@ -256,6 +261,20 @@ class ReactiveMethodTests extends SingleResultContract implements AnnotatedMetho
 		assertThat(result).isCompletedWithValue("done");
 		assertThat(this.recorder.events("acquired")).hasSize(1);
 		assertReleasedOnce();
+	}
+
+	@Test
+	void nestedMethodReentersLockBeyondAnotherLock() {
+		Outer outer = bean(Outer.class, Service.class);
+		Mono<String> innermost = ReactiveCurrentLock.assertLocked("a", "b")
+			.then(ReactiveCurrentLock.get())
+			.map((lock) -> lock.resources().get(0));
+		CompletableFuture<String> result = outer.around("a", outer.around("b", outer.around("a", innermost)))
+			.toFuture();
+		settle();
+		assertThat(result).isCompletedWithValue("a");
+		assertThat(this.recorder.events("acquired")).hasSize(2);
+		assertThat(this.cluster.holding("a") + this.cluster.holding("b")).isZero();
 	}
 
 	@Test
