@@ -18,10 +18,13 @@ import io.github.redlock.internal.client.memory.InMemoryNodes;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
 import io.github.redlock.support.TestClients;
+import io.github.redlock.test.InMemoryLocks;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -53,6 +56,22 @@ class RedlockLockProviderTests {
 			cluster.time().advance(Duration.ofSeconds(6));
 			assertThat(cluster.holding("job")).isZero();
 			lock.unlock();
+		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "0,10,true", "10,0,false" })
+	void extensionReplacesBothHoldTimes(int firstMinutes, int nextMinutes, boolean heldAfterUnlock) {
+		try (InMemoryLocks locks = InMemoryLocks.create()) {
+			SimpleLock extended = new RedlockLockProvider(locks.getRedlock())
+				.lock(new LockConfiguration(Instant.now(), "job", Duration.ofMinutes(20),
+						Duration.ofMinutes(firstMinutes)))
+				.flatMap((lock) -> lock.extend(Duration.ofHours(1), Duration.ofMinutes(nextMinutes)))
+				.orElseThrow();
+			Duration validity = CurrentLock.get().remainingValidity();
+			extended.unlock();
+			assertThat(validity).isBetween(Duration.ofMinutes(50), Duration.ofHours(1));
+			assertThat(locks.isHeld("job")).isEqualTo(heldAfterUnlock);
 		}
 	}
 

@@ -6,11 +6,13 @@
 package io.github.redlock.autoconfigure;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -18,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import ch.qos.logback.classic.Level;
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
@@ -27,6 +29,8 @@ import io.github.redlock.internal.client.memory.InMemoryNodes;
 import io.github.redlock.support.LogCapture;
 import jakarta.annotation.PreDestroy;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -37,6 +41,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
@@ -44,6 +49,9 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.BDDMockito.willAnswer;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.withSettings;
 
 /**
  * Tests for the behavior of locks when a context is stopped, paused or closed.
@@ -212,6 +220,25 @@ class LockLifecycleTests {
 			closer.join(20_000);
 		});
 		assertThat(done).containsExactly("1 true", "2 true", "3 true", "4 true");
+	}
+
+	/**
+	 * Such a bean is created before the clients and does not depend on them, so Spring
+	 * alone would destroy it last.
+	 */
+	@ParameterizedTest
+	@ValueSource(classes = { Executor.class, TaskScheduler.class })
+	void executorOrSchedulerIsDestroyedWhileLocksStillWork(Class<Object> type) {
+		done.clear();
+		Object executor = mock(type, withSettings().extraInterfaces(DisposableBean.class));
+		this.runner.withBean("executor", type, () -> executor).run((context) -> {
+			Collection<Redlock> clients = context.getBeansOfType(Redlock.class).values();
+			willAnswer((call) -> {
+				clients.forEach((client) -> client.run("last task", (lock) -> done.add(client.status().name())));
+				return null;
+			}).given((DisposableBean) executor).destroy();
+		});
+		assertThat(done).containsExactlyInAnyOrder("redlock", "other");
 	}
 
 	@Test
