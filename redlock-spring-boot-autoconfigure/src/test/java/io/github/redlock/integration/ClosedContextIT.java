@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -56,6 +57,9 @@ class ClosedContextIT {
 
 	private static final int ROUNDS = 20;
 
+	/** Includes the threads that other test classes have left in this JVM. */
+	private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
+
 	private final RedisServers servers = new RedisServers(3);
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -67,10 +71,15 @@ class ClosedContextIT {
 		this.servers.close();
 	}
 
-	private static List<String> threads() {
+	private List<String> threads() {
+		return threadsExcept(this.earlierThreads);
+	}
+
+	private static List<String> threadsExcept(Set<Thread> ignored) {
 		return Thread.getAllStackTraces()
 			.keySet()
 			.stream()
+			.filter(Predicate.not(ignored::contains))
 			.map(Thread::getName)
 			.filter((name) -> name.startsWith("redlock-"))
 			.toList();
@@ -227,7 +236,7 @@ class ClosedContextIT {
 				// Use refersTo() instead of get() so that neither the check nor an
 				// assertion error creates a strong reference to a class loader.
 				assertThat(others).allMatch((loader) -> loader.refersTo(null));
-				assertThat(threads()).isEmpty();
+				assertThat(threadsExcept(Set.of())).isEmpty();
 			});
 			System.out.println("all collected");
 		}
