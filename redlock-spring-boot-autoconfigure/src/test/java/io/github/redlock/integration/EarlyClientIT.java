@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.github.redlock.NoQuorumException;
+import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockMetricsAutoConfiguration;
 import io.github.redlock.internal.client.DefaultRedlock;
@@ -55,6 +56,13 @@ class EarlyClientIT {
 	void beanLocksAfterCheckWhileItIsCreated() {
 		this.runner.withBean(Migration.class)
 			.run((context) -> assertThat(context.getBean(Migration.class).checked).isTrue());
+	}
+
+	@Test
+	void beanSeesOutageInStatusWhileItIsCreated() {
+		this.servers.close();
+		this.runner.withBean(Precondition.class)
+			.run((context) -> assertThat(context.getBean(Precondition.class).availableNodes).isZero());
 	}
 
 	@Test
@@ -116,6 +124,16 @@ class EarlyClientIT {
 		Migration(DefaultRedlock redlock) {
 			this.checked = redlock.using("migration",
 					(lock) -> redlock.startupConflict().toCompletableFuture().isDone());
+		}
+
+	}
+
+	static class Precondition {
+
+		private final long availableNodes;
+
+		Precondition(Redlock redlock) {
+			this.availableNodes = redlock.status().availableNodes();
 		}
 
 	}
