@@ -14,8 +14,9 @@
 #   verification/compatibility/run.sh '^3.5'    run the rows whose label matches (each label is printed before its row runs)
 #
 # Environment:
-#   JAVA_HOMES   space-separated JDK directories (default: the JDK of the build, and JDK 17 and 25 in /usr/lib/jvm)
-#   SERVERS      the directory created by scripts/servers.sh (default: target/servers)
+#   JAVA_HOMES      space-separated JDK directories (default: the JDK of the build, and JDK 17 and 25 in /usr/lib/jvm)
+#   SERVERS         the directory created by scripts/servers.sh (default: target/servers)
+#   EXCLUDED_TAGS   the tags of the node tests to skip, such as "long" (default: none)
 set -euo pipefail
 cd "$(dirname "$0")"
 
@@ -61,7 +62,7 @@ run() {
 	local options=("-Dspring-boot.version=$boot" "-DargLine=$jvm${server:+ -Dredis.server=$server}")
 	case $kind in
 		bare) options+=(-Dbare) ;;
-		nodes) options+=(-Pnodes) ;;
+		nodes) options+=(-Pnodes "-DexcludedGroups=${EXCLUDED_TAGS:-}") ;;
 		production)
 			options+=(-Dbare -Pproduction '-Dtest=VersionTests,ProductionTests')
 			[[ $boot == 3.* ]] || options+=(-Pproduction-4)
