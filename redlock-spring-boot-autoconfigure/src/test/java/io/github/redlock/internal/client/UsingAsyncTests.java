@@ -39,6 +39,17 @@ class UsingAsyncTests extends SingleResultContract {
 	}
 
 	@Test
+	void runningWorkKeepsItsLockWhenFutureTimesOut() {
+		CompletableFuture<String> result = start(Variant.DEFAULT);
+		settle();
+		result.completeExceptionally(new TimeoutException());
+		advance(TTL.multipliedBy(2));
+		assertThat(this.lock.isValid()).isTrue();
+		this.pending.complete("done");
+		assertReleasedOnce();
+	}
+
+	@Test
 	void cancelledUsingAsyncHoldsLockUntilUncancellableStageCompletes() {
 		CompletableFuture<String> work = new CompletableFuture<>() {
 			@Override

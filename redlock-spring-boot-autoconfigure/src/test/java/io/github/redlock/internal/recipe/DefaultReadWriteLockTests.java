@@ -152,6 +152,15 @@ class DefaultReadWriteLockTests {
 	}
 
 	@Test
+	void failedUpgradeOfOneResourceLeavesNoHoldOnAnother() {
+		this.read.lock();
+		this.redlock.run("b", (lock) -> assertThatIllegalStateException()
+			.isThrownBy(() -> this.redlock.run(List.of("a", "b"), WAIT, LockHandle::ensureValid)));
+		this.read.unlock();
+		assertThat(this.other.tryAcquire("b")).isPresent();
+	}
+
+	@Test
 	void failedDowngradeIsReportedByBothUnlocks() {
 		this.write.lock();
 		this.read.lock();

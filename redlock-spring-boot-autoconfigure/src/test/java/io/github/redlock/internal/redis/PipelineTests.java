@@ -255,6 +255,10 @@ class PipelineTests {
 			nextBatch();
 		}
 		assertThat(this.pipeline.queueLength()).isEqualTo(Pipeline.MAX_QUEUED - Pipeline.MAX_IN_FLIGHT);
+		this.pipeline.failAll(Vote.Failed.EXPIRED, this.outcomes);
+		assertThat(this.pipeline.queueLength()).isZero();
+		this.pipeline.add(call);
+		assertThat(this.pipeline.canSend()).as("failed calls no longer count").isTrue();
 	}
 
 	private LockRequest request(String resource) {

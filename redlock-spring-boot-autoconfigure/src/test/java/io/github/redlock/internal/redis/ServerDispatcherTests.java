@@ -280,6 +280,7 @@ class ServerDispatcherTests {
 		this.sent.take().timeOut();
 		this.sent.take().timeOut();
 		assertUnreachable(silent);
+		assertThat(this.dispatcher.isDelayed()).isFalse();
 	}
 
 	@Test

@@ -30,8 +30,8 @@ import io.github.redlock.event.NodeUpEvent;
 import io.github.redlock.event.RedlockEvent;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.core.concurrent.BackgroundLogger;
-import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeCluster.Recorder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -122,6 +122,20 @@ class EventDispatcherTests {
 		assertThat(this.recorder.events()).hasSize(EventDispatcher.CAPACITY + 1)
 			.startsWith("nodeDown 0")
 			.endsWith("lost [a]");
+	}
+
+	@Test
+	void failedDeliveryFreesItsPlaceInQueue() {
+		EventDispatcher events = dispatcher((event) -> {
+			this.recorder.onEvent(event);
+			if (this.recorder.events().size() == 1) {
+				throw new IllegalStateException("a bug in the listener");
+			}
+		});
+		events.fire(NodeUpEvent.class, (set) -> new NodeUpEvent(set, "node0"));
+		runAll();
+		fill(events);
+		assertThat(logged()).singleElement().asString().contains("failed");
 	}
 
 	@Test

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -769,6 +770,18 @@ class AcquirerTests {
 		cluster.clearLogs();
 		cluster.time().advance(Duration.ofMinutes(1));
 		assertThat(cluster.node(0).log()).isEmpty();
+	}
+
+	@Test
+	void futureThatTimesOutLeavesQueue() {
+		FakeCluster cluster = new FakeCluster(1);
+		cluster.node(0).hold("a", "other-client", HOUR);
+		CompletableFuture<LockHandle> future = cluster.client().acquireAsync("a");
+		cluster.time().advance(ms(1));
+		assertThat(cluster.node(0).hasQueue("a")).isTrue();
+		future.completeExceptionally(new TimeoutException());
+		cluster.time().advance(ms(1));
+		assertThat(cluster.node(0).hasQueue("a")).isFalse();
 	}
 
 	@Test

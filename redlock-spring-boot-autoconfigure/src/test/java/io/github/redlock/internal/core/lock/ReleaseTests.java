@@ -187,6 +187,7 @@ class ReleaseTests {
 		unconfirmed.close();
 		advance(ms(1));
 		assertThat(this.recorder.events("releaseFailed")).containsExactly("releaseFailed [b]");
+		assertThat(this.redlock.status().held()).isEmpty();
 	}
 
 	@Test

@@ -209,6 +209,18 @@ class RenewalTests {
 	}
 
 	@Test
+	void retriedExtensionKeepsItsTtlAndIsNotBlamedForLaterExpiry() {
+		LockHandle lock = this.redlock.acquire("a", TTL);
+		this.cluster.nodes().forEach((node) -> node.refuse(true));
+		this.cluster.time()
+			.schedule(ms(100).toNanos(), () -> this.cluster.nodes().forEach((node) -> node.refuse(false)));
+		assertThat(lock.extend(ms(20_000)).ttl()).hasSeconds(20);
+		advance(ms(20_000));
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::ensureValid)
+			.withMessageContaining("before it was released");
+	}
+
+	@Test
 	void extensionSucceedsWhenOneNodeFails() {
 		LockHandle lock = this.redlock.acquire("a", TTL);
 		advance(ms(1000));

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
@@ -125,6 +126,22 @@ class MembershipTests {
 		assertThatExceptionOfType(InternalError.class).isThrownBy(() -> advanceSeconds(0));
 		advanceSeconds(60);
 		assertThat(this.servers.get(1).pttl("fence:{0}:nodes:redlock:instances")).isPositive();
+	}
+
+	@Test
+	void pausedClientSendsHeartbeatsWhileItHoldsLockAndAfterNextUse() {
+		DefaultRedlock redlock = start("a1");
+		LongSupplier recordTtl = () -> this.servers.get(1).pttl("fence:{0}:nodes:redlock:instances");
+		LockHandle lock = redlock.acquire("a", Duration.ofSeconds(60));
+		redlock.pause();
+		advanceSeconds(55);
+		assertThat(recordTtl.getAsLong()).isGreaterThan(15_000);
+		lock.release();
+		advanceSeconds(60);
+		assertThat(recordTtl.getAsLong()).isNotPositive();
+		redlock.acquire("a").release();
+		advanceSeconds(60);
+		assertThat(recordTtl.getAsLong()).isPositive();
 	}
 
 	@Test

@@ -116,6 +116,8 @@ class NodeHealthTests {
 		this.health.probed(Vote.Granted.INSTANCE);
 		advance(5);
 		assertThat(this.health.unchangedFor()).isEqualTo(Duration.ofMillis(5));
+		fail(FailureReason.UNREACHABLE, "refused", "gone");
+		assertThat(this.health.failingNanos()).as("duration of the second outage").isZero();
 	}
 
 }

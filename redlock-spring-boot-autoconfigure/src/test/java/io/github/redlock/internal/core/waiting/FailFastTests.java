@@ -70,6 +70,19 @@ class FailFastTests {
 	}
 
 	@Test
+	void shortOutagesDuringOneWaitDoNotAddUp() {
+		this.cluster.client().acquire("a", Duration.ofHours(1));
+		CompletableFuture<LockHandle> call = this.redlock.acquireAsync("a", OPTIONS);
+		for (int outage = 0; outage < 2; outage++) {
+			setFailure(FailureReason.UNREACHABLE, new IllegalStateException("down"));
+			this.cluster.time().advance(Duration.ofSeconds(3));
+			setFailure(FailureReason.UNREACHABLE, null);
+			this.cluster.time().advance(Duration.ofSeconds(2));
+		}
+		assertThat(call).isNotDone();
+	}
+
+	@Test
 	void contentionUsesTheWholeWaitTimeDespiteAFailedMinority() {
 		this.cluster.node(0).failWith(FailureReason.UNREACHABLE, new IllegalStateException("down"));
 		this.cluster.client().acquire("a", Duration.ofHours(1));
