@@ -9,6 +9,7 @@ import java.time.Duration;
 
 import io.github.redlock.LockCallback;
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.internal.scope.LockedWorkContract;
@@ -59,6 +60,15 @@ class UsingTests extends LockedWorkContract {
 		});
 		advance(Duration.ofMillis(1));
 		assertThat(this.recorder.events("released")).hasSize(1);
+	}
+
+	@Test
+	void reportsLossOfBothNestedLocks() {
+		assertThatExceptionOfType(LockLostException.class)
+			.isThrownBy(() -> this.redlock.run("a", TTL,
+					(outer) -> this.redlock.run("b", TTL, (inner) -> this.cluster.time().pause(TTL))))
+			.withMessageContaining("[b]")
+			.satisfies((ex) -> assertThat(ex.getSuppressed()).singleElement().asString().contains("[a]"));
 	}
 
 }

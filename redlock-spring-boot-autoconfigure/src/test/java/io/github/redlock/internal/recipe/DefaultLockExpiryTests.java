@@ -74,6 +74,7 @@ class DefaultLockExpiryTests {
 		this.cluster.time().advance(TTL.multipliedBy(2));
 		lock.lock();
 		lock.unlock();
+		assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(this.redlock.getLock("other")::unlock);
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::unlock);
 		assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(lock::unlock);
 	}

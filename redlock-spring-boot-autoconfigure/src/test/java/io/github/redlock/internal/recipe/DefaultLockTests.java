@@ -14,8 +14,8 @@ import io.github.redlock.CurrentLock;
 import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
-import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.support.FakeCluster;
@@ -95,6 +95,18 @@ class DefaultLockTests {
 		assertThat(CurrentLock.get().resources()).containsExactly("a");
 		this.lock.unlock();
 		assertThat(this.cluster.holding("a") + this.cluster.holding("b")).isZero();
+	}
+
+	@Test
+	void locksWithSameNameInTwoNodeSetsAreIndependent() {
+		FakeCluster otherSet = new FakeCluster(3);
+		Lock other = otherSet.client().getLock("a");
+		this.lock.lock();
+		other.lock();
+		this.lock.unlock();
+		assertThat(isHeld()).isFalse();
+		assertThat(otherSet.holding("a")).isEqualTo(3);
+		other.unlock();
 	}
 
 	@Test

@@ -5,7 +5,10 @@
 
 package io.github.redlock.internal.scope;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.Redlock;
@@ -14,6 +17,8 @@ import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
@@ -73,6 +78,18 @@ class LossWatchTests {
 				.contextWrite(Context.of(ScopeStack.class, ThreadScopes.get().stack()))
 				.block());
 		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "a", "b" })
+	void reactsToLossOfEitherLock(String lost) {
+		FakeCluster cluster = new FakeCluster(1);
+		Redlock redlock = cluster.client();
+		AtomicInteger losses = new AtomicInteger();
+		new LossWatch(List.of(redlock.acquire("a"), redlock.acquire("b")), losses::incrementAndGet);
+		cluster.node(0).delete(lost);
+		cluster.time().advance(Duration.ofSeconds(10));
+		assertThat(losses).hasValue(1);
 	}
 
 }

@@ -6,8 +6,10 @@
 package io.github.redlock.internal.core.inspection;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 import io.github.redlock.LockHandle;
@@ -88,6 +90,10 @@ class InspectionTests {
 		assertThat(locks).extracting(LockInfo::mode).containsExactly(LockMode.READ, LockMode.EXCLUSIVE);
 		assertThat(locks).extracting(LockInfo::permitsInUse).containsExactly(0, 2);
 		assertThat(locks).extracting(LockInfo::owners).containsOnly(List.of("first:1", "second:2"));
+		assertThat(this.first.getSemaphore("read", 5).availablePermits()).isZero();
+		assertThat(this.first.getSemaphore("semaphore", 1).availablePermits()).isZero();
+		this.first.acquire("read", LockOptions.builder().mode(LockMode.READ).ttl(Duration.ofHours(1)).build());
+		assertThat(this.first.inspect("read").orElseThrow().remainingTtl().orElseThrow()).isGreaterThan(TTL);
 	}
 
 	@Test
@@ -139,6 +145,29 @@ class InspectionTests {
 	}
 
 	@Test
+	void searchContinuesAfterOneNodeHasFailedAndAnotherHasFinished() {
+		this.memory.hold("a", TTL);
+		Inspectable source = this.nodes.get(0).inspector();
+		List<CompletableFuture<Page>> firstPages = List.of(CompletableFuture.failedFuture(new TimeoutException()),
+				CompletableFuture.completedFuture(new Page(List.of(), null)),
+				CompletableFuture.completedFuture(new Page(List.of(), () -> source.scan(""))));
+		VirtualTime time = new VirtualTime();
+		List<LockNode> uneven = new ArrayList<>();
+		for (CompletableFuture<Page> page : firstPages) {
+			Inspectable inspector = mock();
+			given(inspector.scan("")).willReturn(page);
+			given(inspector.inspect("a")).willReturn(source.inspect("a"));
+			uneven.add(new FakeLockNode("node" + uneven.size(), time) {
+				@Override
+				public Inspectable inspector() {
+					return inspector;
+				}
+			});
+		}
+		assertThat(TestClients.builder().nodes(uneven).time(time).assemble().findLocks("", 10)).hasSize(1);
+	}
+
+	@Test
 	void rejectsInvalidArgumentsAndClosedInstance() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.first.inspect("fence:{1}"));
 		assertThatIllegalArgumentException().isThrownBy(() -> this.first.findLocks("", 0))
@@ -159,6 +188,21 @@ class InspectionTests {
 		assertThat(this.second.forceRelease("a")).isFalse();
 		assertThat(this.second.tryAcquire("a")).isPresent();
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::extend);
+	}
+
+	@Test
+	void forcedReleaseNeedsOnlyQuorumButNoLess() {
+		InMemoryNodes failing = new InMemoryNodes(System::nanoTime);
+		List<LockNode> down = failing.newNodes();
+		failing.fail();
+		Redlock majority = this.opened
+			.add(TestClients.builder().nodes(List.of(down.get(0), this.nodes.get(1), this.nodes.get(2))).assemble());
+		Redlock minority = this.opened
+			.add(TestClients.builder().nodes(List.of(down.get(0), down.get(1), this.nodes.get(2))).assemble());
+		this.memory.hold("a", TTL);
+		assertThat(majority.forceRelease("a")).isTrue();
+		assertThatExceptionOfType(RedlockException.class).isThrownBy(() -> minority.forceRelease("a"))
+			.withMessageContaining("1 of 3 nodes responded");
 	}
 
 	@Test

@@ -231,6 +231,14 @@ class AcquirerTests {
 		assertThat(cluster.time().elapsed()).isZero();
 	}
 
+	@Test
+	void namesOwnerOfQuorumInsteadOfOwnerOfLeftoverKey() {
+		FakeCluster cluster = new FakeCluster(3);
+		cluster.client((builder) -> builder.owner("holder")).acquire("a", HOUR);
+		cluster.node(0).hold("a", "loser:" + "0".repeat(32), HOUR);
+		assertThat(failure(() -> cluster.client().acquire("a", NO_WAIT)).getOwner()).hasValue("holder");
+	}
+
 	/**
 	 * One node reports that the lock is held, and a second node fails. The third node
 	 * therefore decides whether the failure is reported as contention or as an outage.

@@ -236,6 +236,7 @@ class MembershipTests {
 			case "extended" -> old.acquire("job").extend(tenMinutes);
 			case "left" -> {
 				old.acquire("job").releaseAfter(tenMinutes);
+				old.acquire("shorter").releaseAfter(Duration.ofSeconds(1));
 				advanceSeconds(5);
 			}
 			default -> {

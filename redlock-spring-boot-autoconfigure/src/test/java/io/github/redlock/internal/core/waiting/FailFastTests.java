@@ -70,6 +70,15 @@ class FailFastTests {
 	}
 
 	@Test
+	void outageBeginsWithLossOfQuorumNotOfFirstNode() {
+		this.cluster.node(0).refuse(true);
+		this.redlock.acquire("a").release();
+		this.cluster.time().advance(Duration.ofSeconds(10));
+		this.cluster.node(1).refuse(true);
+		assertThat(timeToFail(NoQuorumException.class)).isGreaterThanOrEqualTo(Duration.ofSeconds(5));
+	}
+
+	@Test
 	void shortOutagesDuringOneWaitDoNotAddUp() {
 		this.cluster.client().acquire("a", Duration.ofHours(1));
 		CompletableFuture<LockHandle> call = this.redlock.acquireAsync("a", OPTIONS);

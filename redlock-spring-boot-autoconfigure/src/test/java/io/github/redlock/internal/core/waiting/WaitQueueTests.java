@@ -23,6 +23,7 @@ import io.github.redlock.support.FakeLockNode;
 import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -159,6 +160,18 @@ class WaitQueueTests {
 		release(first);
 		assertThat(acquired(second).ttl()).isEqualTo(TTL.multipliedBy(2));
 		assertThat(this.cluster.node(0).log()).contains("release [a]");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "9, 0.01, true, true", "18, 0.01, true, false", "9, 0.1, true, false", "9, 0.01, false, false" })
+	void handsOffContendedLockOnlyToWaiterWithSameSettings(int ttl, double drift, boolean renewed, boolean handedOff) {
+		LockHandle first = acquired(acquire(EXTENDED));
+		CompletableFuture<LockHandle> second = acquire(EXTENDED);
+		CompletableFuture<LockHandle> third = acquire(Duration.ofSeconds(ttl),
+				PLAIN.toBuilder().driftFactor(drift).autoExtend(renewed).build());
+		release(first);
+		release(acquired(second));
+		assertThat(acquired(third).value().equals(acquired(second).value())).isEqualTo(handedOff);
 	}
 
 	@Test
