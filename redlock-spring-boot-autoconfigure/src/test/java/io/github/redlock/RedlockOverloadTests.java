@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 
 import io.github.redlock.support.FakeCluster;
@@ -60,6 +61,17 @@ class RedlockOverloadTests {
 		this.cluster.time().advance(Duration.ofSeconds(1));
 		assertThat(later).isCompletedWithValue(TTL);
 		assertThat(this.redlock.tryAcquire("report", options)).map(LockHandle::ttl).contains(TTL);
+		this.redlock.run(List.of("a", "b"), options, (lock) -> assertThat(lock.ttl()).isEqualTo(TTL));
+		assertThat(this.redlock.using(List.of("a", "b"), options, LockHandle::ttl)).isEqualTo(TTL);
+		assertThat(this.redlock.using("a", TTL, LockHandle::ttl)).isEqualTo(TTL);
+		assertThat(this.redlock.getSemaphore("pool", 2, options).tryAcquire()).map(LockHandle::ttl).contains(TTL);
+		DistributedReadWriteLock pair = this.redlock.getReadWriteLock("a", options);
+		for (Lock lock : List.of(pair.readLock(), pair.writeLock())) {
+			lock.lock();
+			Duration ttl = CurrentLock.get().ttl();
+			lock.unlock();
+			assertThat(ttl).isEqualTo(TTL);
+		}
 	}
 
 	@Test

@@ -14,6 +14,7 @@ import io.github.redlock.CurrentLock;
 import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
+import io.github.redlock.LockMode;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
@@ -139,6 +140,18 @@ class DefaultLockTests {
 	}
 
 	@Test
+	void leaseKeepsItsWaitTimeAndModeOfLock() throws InterruptedException {
+		this.cluster.client().acquire("a", seconds(2));
+		DistributedReentrantLock read = this.redlock.getReadWriteLock("a").readLock();
+		assertThat(read.tryLock(1, 7, TimeUnit.SECONDS)).isFalse();
+		assertThat(read.tryLock(3, 7, TimeUnit.SECONDS)).isTrue();
+		LockHandle lease = CurrentLock.get();
+		read.unlock();
+		assertThat(lease.ttl()).hasSeconds(7);
+		assertThat(lease.mode()).isEqualTo(LockMode.READ);
+	}
+
+	@Test
 	void interruptAbortsOnlyInterruptibleMethods() {
 		this.cluster.nodes().forEach((node) -> node.hold("a", "theirs", seconds(5)));
 		this.cluster.time().schedule(seconds(1).toNanos(), () -> Thread.currentThread().interrupt());
@@ -149,6 +162,10 @@ class DefaultLockTests {
 		Thread.currentThread().interrupt();
 		this.lock.lock();
 		assertThat(isHeld()).isTrue();
+		this.lock.unlock();
+		this.lock.lock(5, TimeUnit.SECONDS);
+		this.lock.unlock();
+		assertThat(this.lock.tryLock()).isTrue();
 		this.lock.unlock();
 		assertThat(isHeld()).isFalse();
 		assertThat(Thread.interrupted()).as("interrupt flag").isTrue();

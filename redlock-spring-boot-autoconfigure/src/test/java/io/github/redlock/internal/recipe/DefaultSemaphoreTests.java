@@ -41,6 +41,17 @@ class DefaultSemaphoreTests {
 	}
 
 	@Test
+	void singleAttemptIgnoresInterrupt() {
+		Thread.currentThread().interrupt();
+		try {
+			assertThat(this.semaphore.tryAcquire()).isPresent();
+		}
+		finally {
+			assertThat(Thread.interrupted()).isTrue();
+		}
+	}
+
+	@Test
 	void callbacksHoldOnePermitWhileTheyRun() {
 		LockHandle other = this.semaphore.acquire();
 		this.semaphore.run((permit) -> {

@@ -212,6 +212,19 @@ class PipelineTests {
 	}
 
 	@Test
+	void repeatedCallsKeepTheirOrderOnRejectedServer() {
+		List<ScriptCall> calls = new ArrayList<>();
+		for (String resource : List.of("a", "b")) {
+			add(LockCommand.RELEASE_LATER, resource);
+			add(LockCommand.RELEASE, resource);
+			calls.addAll(nextBatch().get(0).calls);
+		}
+		this.pipeline.replayAll();
+		Vote.Failed rejection = new Vote.Failed(FailureReason.QUARANTINED, new IllegalStateException());
+		assertThat(this.pipeline.nextBatch(rejection, false, this.outcomes).get(0).calls).isEqualTo(calls);
+	}
+
+	@Test
 	void expiredRequestIsNotSent() {
 		this.pipeline
 			.add(new VoteCall(new LockKeys(""), new LockMessage(LockCommand.ACQUIRE, request("a")), new VoteCallback() {

@@ -21,6 +21,8 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockListener;
+import io.github.redlock.event.LeaderElectedEvent;
+import io.github.redlock.event.LeaderRevokedEvent;
 import io.github.redlock.event.LockAcquiredEvent;
 import io.github.redlock.event.LockExtendedEvent;
 import io.github.redlock.event.LockLostEvent;
@@ -125,6 +127,18 @@ class EventDispatcherTests {
 	}
 
 	@Test
+	void fullQueueKeepsChangesOfLeadership() {
+		List<RedlockEvent> received = new ArrayList<>();
+		EventDispatcher events = dispatcher(received::add);
+		fill(events);
+		events.fire(LeaderElectedEvent.class, (set) -> new LeaderElectedEvent(set, "job"));
+		events.fire(LeaderRevokedEvent.class, (set) -> new LeaderRevokedEvent(set, "job", "resigned"));
+		runAll();
+		assertThat(received.subList(EventDispatcher.CAPACITY, received.size()))
+			.hasExactlyElementsOfTypes(LeaderElectedEvent.class, LeaderRevokedEvent.class);
+	}
+
+	@Test
 	void failedDeliveryFreesItsPlaceInQueue() {
 		EventDispatcher events = dispatcher((event) -> {
 			this.recorder.onEvent(event);
@@ -198,6 +212,11 @@ class EventDispatcherTests {
 		LockLostEvent lost = (LockLostEvent) events.get(3);
 		assertThat(lost.lockId()).isEqualTo(((LockAcquiredEvent) events.get(0)).lockId());
 		assertThat(lost.fencingToken()).hasValue(lock.fencingToken());
+		assertThat(events.get(2)).isEqualTo(new LockExtendedEvent("orders", lost.lockId(), List.of("a"),
+				lost.fencingToken(), TTL.minusMillis(90 + 2)));
+		redlock.acquire("a", TTL);
+		this.cluster.time().advance(Duration.ZERO);
+		assertThat(((LockAcquiredEvent) events.get(4)).lockId()).isNotEqualTo(lost.lockId());
 	}
 
 }

@@ -16,6 +16,8 @@ import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeCluster.Recorder;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -62,6 +64,13 @@ class HoldTimeTests {
 		assertThat(this.redlock.tryAcquire("a")).isEmpty();
 		advance(Duration.ofSeconds(2));
 		assertThat(this.redlock.tryAcquire("a")).isPresent();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "5, 60", "60, 5" })
+	void longerOfDelayAndMinimumHoldTimeApplies(int delay, int minimum) {
+		this.redlock.acquire("a", atLeast(Duration.ofSeconds(minimum))).releaseAfter(Duration.ofSeconds(delay));
+		assertThat(this.cluster.node(0).ttlOf("a")).isCloseTo(MINUTE, ms(5));
 	}
 
 	@Test

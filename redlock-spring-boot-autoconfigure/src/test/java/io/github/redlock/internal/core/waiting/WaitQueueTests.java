@@ -535,6 +535,10 @@ class WaitQueueTests {
 		advance(Duration.ofMillis(1));
 		release(first);
 		assertThat(acquired(second).isValid()).isTrue();
+		CompletableFuture<LockHandle> third = this.redlock.acquireAsync(List.of("a", "b"), EXTENDED.withTtl(TTL));
+		release(acquired(second));
+		assertThat(acquired(third).value()).as("handed-off lock value").isEqualTo(acquired(second).value());
+		assertThat(acquired(third).resources()).containsExactly("a", "b");
 	}
 
 	@Test
