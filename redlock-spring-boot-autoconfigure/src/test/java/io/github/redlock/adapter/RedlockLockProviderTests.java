@@ -12,6 +12,7 @@ import java.util.Optional;
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.memory.InMemoryNodes;
@@ -89,6 +90,41 @@ class RedlockLockProviderTests {
 			assertThat(handle.isValid()).isTrue();
 			extended.orElseThrow().unlock();
 		}
+	}
+
+	@Test
+	void failedExtensionLeavesNoLockOnThread() {
+		try (InMemoryLocks locks = InMemoryLocks.create()) {
+			SimpleLock lock = lockJob(locks.getRedlock());
+			locks.free("job");
+			assertThat(lock.extend(Duration.ofHours(1), Duration.ZERO)).isEmpty();
+			assertThat(CurrentLock.find()).isEmpty();
+		}
+	}
+
+	@Test
+	void unlockDuringOutageDoesNotFailJobAndLeavesNoLockOnThread() {
+		FakeCluster cluster = new FakeCluster(3);
+		SimpleLock lock = lockJob(cluster.client());
+		cluster.nodes().forEach((node) -> node.refuse(true));
+		lock.unlock();
+		assertThat(CurrentLock.find()).isEmpty();
+	}
+
+	private static SimpleLock lockJob(Redlock redlock) {
+		return new RedlockLockProvider(redlock)
+			.lock(new LockConfiguration(Instant.now(), "job", Duration.ofMinutes(1), Duration.ZERO))
+			.orElseThrow();
+	}
+
+	@Test
+	void extensionThatTimesOutIsNeitherSuccessNorLoss() {
+		// No node replies, because the virtual time stands still.
+		LockHandle lock = new FakeCluster(3).client().acquire("job", Duration.ofMinutes(1));
+		assertThatExceptionOfType(RedlockException.class)
+			.isThrownBy(() -> Extensions.extend(lock, Duration.ofHours(1), Duration.ZERO))
+			.withMessageContaining("remains valid");
+		assertThat(lock.isValid()).isTrue();
 	}
 
 	@Test

@@ -119,6 +119,7 @@ class CurrentNodeSettingsTests {
 				new Node("a", "a.invalid", 6379, "user", "one", 1, null))) {
 			setNodes(changed);
 			assertThatIllegalStateException().isThrownBy(() -> settings.get("a")).withMessageContaining("restart");
+			assertThatIllegalStateException().as("the next reconnection").isThrownBy(() -> settings.get("a"));
 		}
 	}
 

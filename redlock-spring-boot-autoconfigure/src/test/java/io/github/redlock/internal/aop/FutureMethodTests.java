@@ -241,6 +241,13 @@ class FutureMethodTests extends SingleResultContract implements AnnotatedMethodC
 			return work;
 		}
 
+		@Async
+		@DistributedLock(key = "a", ttl = 9_000, onLost = LockLossPolicy.INTERRUPT)
+		public CompletableFuture<String> interruptible(Runnable body) {
+			body.run();
+			return work;
+		}
+
 	}
 
 	@Test
@@ -261,6 +268,14 @@ class FutureMethodTests extends SingleResultContract implements AnnotatedMethodC
 			.havingRootCause()
 			.withMessage("test failure");
 		assertThat(this.cluster.holding("a")).isZero();
+	}
+
+	@Test
+	void cancelsFutureOfAsyncMethodWhenLockIsLost() {
+		// Without @EnableAsync, this thread plays the executor.
+		assertThatExceptionOfType(LockLostException.class)
+			.isThrownBy(() -> bean(AsyncService.class).interruptible(this::loseLock));
+		assertThat(work).isCancelled();
 	}
 
 	/**

@@ -102,6 +102,11 @@ class LockObservationTests {
 			return Flux.error(new IllegalStateException("test failure"));
 		}
 
+		@DistributedLock("a")
+		public Flux<String> endless() {
+			return Flux.just("first").concatWith(Flux.never());
+		}
+
 	}
 
 	private void run(SectionTest test) {
@@ -176,6 +181,14 @@ class LockObservationTests {
 			assertThatIllegalStateException().isThrownBy(() -> service.flux("a").blockLast(Duration.ofSeconds(20)));
 			awaitOne("Service.flux", "acquired");
 			assertThat(this.registry).hasObservationWithNameEqualTo(LockObservation.NAME).that().hasError();
+		});
+	}
+
+	@Test
+	void cancellationStopsObservationOfPublisher() {
+		run((service, locks) -> {
+			assertThat(service.endless().blockFirst(Duration.ofSeconds(20))).isEqualTo("first");
+			awaitOne("Service.endless", "acquired");
 		});
 	}
 

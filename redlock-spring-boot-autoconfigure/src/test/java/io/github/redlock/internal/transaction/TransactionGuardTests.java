@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -64,12 +65,15 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.function.ThrowingConsumer;
@@ -310,6 +314,21 @@ class TransactionGuardTests {
 	}
 
 	@Test
+	void lossDoesNotHideFailureOfCommit() {
+		DataSourceTransactionManager failing = new DataSourceTransactionManager(this.database) {
+
+			@Override
+			protected void doCommit(DefaultTransactionStatus status) {
+				wipe();
+				throw new TransactionSystemException("simulated failure");
+			}
+
+		};
+		run(failing, (bean) -> assertThatExceptionOfType(TransactionSystemException.class)
+			.isThrownBy(() -> bean.transaction(() -> bean.locked(this::write))));
+	}
+
+	@Test
 	void rollsBackAReactiveTransaction() {
 		run(new ReactiveManager(), (bean) -> {
 			assertThat(loss(bean.lockedMono(this::lose)).isRolledBack()).isTrue();
@@ -516,6 +535,46 @@ class TransactionGuardTests {
 			this.reactiveCommit.completeExceptionally(new IOException("simulated failure"));
 			this.cluster.time().advance(Duration.ofSeconds(2));
 			assertThat(result).isCompletedExceptionally();
+			assertThat(this.cluster.holding("a")).isZero();
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "complete", "fail", "cancel" })
+	void callInReactiveTransactionRunsWhenConcurrentCallHasEnded(String end) {
+		run(new ReactiveManager(), (bean) -> {
+			Sinks.One<String> work = Sinks.one();
+			Sinks.Empty<Void> cancellation = Sinks.empty();
+			Sinks.Empty<Void> started = Sinks.empty();
+			Flux<String> first = bean.lockedFlux(work.asMono().flux().doFirst(started::tryEmitEmpty))
+				.takeUntilOther(cancellation.asMono())
+				.onErrorComplete();
+			Mono<String> second = started.asMono().then(bean.lockedMono(() -> this.trace.add("second")));
+			CompletableFuture<Void> result = bean.inTransaction(Mono.when(first, second)).toFuture();
+			this.cluster.time().advance(Duration.ofMillis(10));
+			assertThat(this.trace).isEmpty();
+			switch (end) {
+				case "complete" -> work.tryEmitValue("done");
+				case "fail" -> work.tryEmitError(new IOException("simulated failure"));
+				default -> cancellation.tryEmitEmpty();
+			}
+			this.cluster.time().advance(Duration.ofSeconds(1));
+			assertThat(result).isCompleted();
+			assertThat(this.cluster.holding("a")).isZero();
+		});
+		assertThat(this.trace).containsExactly("second", "commit");
+	}
+
+	@Test
+	void releasesKeptLockIfSubscriberCancelsSuspendedReactiveTransaction() {
+		ReactiveManager manager = new ReactiveManager();
+		run(manager, (bean) -> {
+			Mono<Void> suspension = manager
+				.getReactiveTransaction(
+						new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_NOT_SUPPORTED))
+				.then(Mono.never());
+			subscribeAndCancel(bean.inTransaction(bean.lockedFlux(Flux.empty()).then(suspension)));
+			this.cluster.time().advance(Duration.ofSeconds(35));
 			assertThat(this.cluster.holding("a")).isZero();
 		});
 	}
@@ -989,6 +1048,16 @@ class TransactionGuardTests {
 		@Override
 		protected boolean isExistingTransaction(Object transaction) {
 			return (Boolean) transaction;
+		}
+
+		@Override
+		protected Mono<Object> doSuspend(TransactionSynchronizationManager manager, Object transaction) {
+			return Mono.just(transaction);
+		}
+
+		@Override
+		protected Mono<Void> doResume(TransactionSynchronizationManager manager, Object transaction, Object suspended) {
+			return Mono.empty();
 		}
 
 		@Override

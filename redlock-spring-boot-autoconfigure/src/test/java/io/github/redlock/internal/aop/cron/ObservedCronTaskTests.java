@@ -18,8 +18,10 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.scheduling.support.CronTrigger;
 import org.springframework.scheduling.support.SimpleTriggerContext;
+import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Tests which execution a run belongs to, with schedulers that behave differently. */
 class ObservedCronTaskTests {
@@ -36,10 +38,17 @@ class ObservedCronTaskTests {
 
 	private final SimpleTriggerContext context = new SimpleTriggerContext(this.time.withZone(ZoneOffset.UTC));
 
-	private final ObservedCronTask task = new ObservedCronTask(() -> this.executions.add(CronExecution.current()),
-			new CronTrigger("@hourly"), () -> this.elapsed.toNanos());
+	private final ObservedCronTask task = new ObservedCronTask(this::work, new CronTrigger("@hourly"),
+			() -> this.elapsed.toNanos());
 
 	private Instant next = this.task.trigger().nextExecution(this.context);
+
+	private boolean failing;
+
+	private void work() {
+		this.executions.add(CronExecution.current());
+		Assert.state(!this.failing, "test failure");
+	}
 
 	/** Let an hour pass, and plan the next run without running the task. */
 	private void fire() {
@@ -88,6 +97,21 @@ class ObservedCronTaskTests {
 		this.task.trigger().nextExecution(this.context);
 		this.task.run();
 		assertThat(this.executions).extracting(Objects::nonNull).containsExactly(true, false);
+	}
+
+	@Test
+	void runAfterFailedExecutionContinuesIt() {
+		fire();
+		this.task.run();
+		this.elapsed = Duration.ofHours(2);
+		this.failing = true;
+		assertThatIllegalStateException().isThrownBy(this.task::run);
+		assertThat(CronExecution.current()).isNull();
+		this.context.update(this.next, this.time.instant(), this.time.instant());
+		this.task.trigger().nextExecution(this.context);
+		this.failing = false;
+		this.task.run();
+		assertThat(this.executions.get(2)).isNotNull().isSameAs(this.executions.get(1));
 	}
 
 	@Test

@@ -45,6 +45,20 @@ class FencingTableCleanupTests {
 	}
 
 	@Test
+	void runsAlthoughDatabaseWasUnavailableAtStart() throws SQLException {
+		try (DatabaseServer database = DatabaseServer.h2()) {
+			VirtualTime time = new VirtualTime();
+			DataSource dataSource = spy(database.jdbc().getDataSource());
+			FencingTable table = FencingTable.open(dataSource, (embedded) -> true);
+			database.jdbc().update("INSERT INTO redlock_fence VALUES ('old', 1, 1)");
+			willThrow(SQLException.class).willCallRealMethod().given(dataSource).getConnection();
+			new FencingTableCleanup(table, Duration.ofDays(1), time).start();
+			time.advance(Duration.ofHours(1));
+			assertThat(database.jdbc().queryForList("SELECT * FROM redlock_fence")).isEmpty();
+		}
+	}
+
+	@Test
 	void postgreSqlFindsOldKeysInOrderOfStorage() {
 		try (DatabaseServer database = DatabaseServer.h2()) {
 			database.jdbc()

@@ -102,6 +102,7 @@ class MySqlRepliesTests {
 		given(this.statement.executeUpdate()).willThrow(error);
 		assertThat(LogCapture.during(this::open)).singleElement().asString().contains("not checked for triggers");
 		then(this.statement).should().setQueryTimeout(2);
+		then(this.dataSource.getConnection()).should().rollback();
 	}
 
 	static Stream<SQLException> skipsBlockedCheckWithWarning() {

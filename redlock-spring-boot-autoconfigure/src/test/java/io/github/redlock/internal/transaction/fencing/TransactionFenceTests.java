@@ -7,7 +7,9 @@ package io.github.redlock.internal.transaction.fencing;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,6 +23,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+import io.github.redlock.internal.client.metrics.RedlockMetrics;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.transaction.TransactionGuard;
 import io.github.redlock.internal.transaction.Warnings;
@@ -30,6 +33,8 @@ import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.VirtualTime;
 import io.github.redlock.test.InMemoryLocks;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.InOrder;
 
 import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.dao.DataAccessException;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.dao.QueryTimeoutException;
 import org.springframework.jdbc.BadSqlGrammarException;
@@ -54,6 +60,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 import static org.mockito.ArgumentMatchers.any;
@@ -135,6 +142,37 @@ class TransactionFenceTests {
 		suspended.executeWithoutResult((status) -> failing.run());
 		assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
 		assertThat(redlock.status().held()).isEmpty();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "55P03, failed", "40001, stale_snapshot" })
+	void countsFailureByItsCause(String state, String outcome) {
+		willThrow(new UncategorizedSQLException("", "", new SQLException("", state))).given(this.table)
+			.store(any(), anyLong(), any());
+		MeterRegistry meters = new SimpleMeterRegistry();
+		Redlock redlock = new FakeCluster(1).client((builder) -> builder.observer(new RedlockMetrics(meters)));
+		TransactionTemplate template = new TransactionTemplate(guardedManager());
+		assertThatExceptionOfType(DataAccessException.class)
+			.isThrownBy(() -> redlock.run("b", (lock) -> template.execute((status) -> null)));
+		assertThat(meters.get("redlock.fencing").tag("outcome", outcome).counter().count()).isOne();
+	}
+
+	@Test
+	void waitOfWorkerIsLimitedOnlyUntilHolderHasRolledBack() {
+		List<Duration> timeouts = new ArrayList<>();
+		willAnswer((call) -> {
+			timeouts.add(call.getArgument(2));
+			return new FencingTable.Row(this.lock.fencingToken(), 1);
+		}).given(this.table).store(any(), anyLong(), any());
+		Runnable worker = () -> CompletableFuture
+			.runAsync(() -> transaction(TransactionFence::committed), (task) -> new Thread(task).start())
+			.join();
+		assertThatIllegalStateException().isThrownBy(() -> transaction((fence) -> {
+			worker.run();
+			throw new IllegalStateException("test failure");
+		}));
+		worker.run();
+		assertThat(timeouts).containsExactly(null, this.lock.ttl(), null);
 	}
 
 	@ParameterizedTest
@@ -248,6 +286,11 @@ class TransactionFenceTests {
 			now.addAndGet(FencingFailureLog.INTERVAL_NANOS);
 			log.log(new OptimisticLockingFailureException("stale"));
 		})).hasSize(5).last().asString().contains("2 similar failures");
+		now.addAndGet(Duration.ofDays(1).toNanos());
+		assertThat(LogCapture.during(() -> {
+			log.log(new OptimisticLockingFailureException("stale"));
+			log.log(new OptimisticLockingFailureException("stale"));
+		})).singleElement().asString().doesNotContain("similar failures");
 	}
 
 	@ParameterizedTest
