@@ -5,9 +5,22 @@
 
 package io.github.redlock.actuate;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.github.redlock.Redlock;
+import io.github.redlock.actuate.RedlockEndpoint.KeyDescription;
+import io.github.redlock.actuate.RedlockEndpoint.KeyState;
+import io.github.redlock.actuate.RedlockEndpoint.LocksDescription;
+import io.github.redlock.internal.client.memory.InMemoryNodes;
+import io.github.redlock.internal.core.node.Inspectable.Holder;
+import io.github.redlock.internal.core.node.Inspectable.Kind;
+import io.github.redlock.internal.core.node.LockNode;
+import io.github.redlock.support.TestClients;
 import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +40,47 @@ class RedlockEndpointTests {
 				.isNotEmpty();
 			assertThat(locks.isHeld("a")).isFalse();
 		}
+	}
+
+	@Test
+	void readsAndReleasesOnlyInSelectedNodeSet() {
+		try (InMemoryLocks first = InMemoryLocks.create(); InMemoryLocks second = InMemoryLocks.create()) {
+			var endpoint = new RedlockEndpoint.Unrestricted(
+					() -> new TreeMap<>(Map.of("first", first.getRedlock(), "second", second.getRedlock())));
+			first.getRedlock().acquire("order:1");
+			List.of("order:1", "order:2", "stock:1").forEach(second.getRedlock()::acquire);
+			endpoint.free("second", "order:1");
+			assertThat(first.isHeld("order:1")).isTrue();
+			assertThat(endpoint.locks("second", "locks", "order:").locks()).extracting("resource")
+				.containsExactly("order:2");
+			assertThat(endpoint.free("unknown", "order:1")).isNull();
+		}
+	}
+
+	@Test
+	void describesEachNodeEvenWithoutQuorum() {
+		List<InMemoryNodes> servers = Stream.generate(() -> new InMemoryNodes(System::nanoTime)).limit(3).toList();
+		List<LockNode> nodes = IntStream.range(0, 3).mapToObj((i) -> servers.get(i).newNodes().get(i)).toList();
+		try (Redlock redlock = TestClients.builder().nodes(nodes).assemble()) {
+			RedlockEndpoint endpoint = new RedlockEndpoint(() -> Map.of("redlock", redlock));
+			servers.get(0).hold("a", Duration.ofHours(1));
+			servers.get(2).fail();
+			assertThat(endpoint.resource("redlock", "a").nodes()).extracting("state")
+				.containsExactly(KeyState.HELD, KeyState.FREE, KeyState.UNKNOWN);
+			servers.get(1).fail();
+			LocksDescription outage = endpoint.resource("redlock", "a");
+			assertThat(outage.locks()).isNull();
+			assertThat(outage.error()).contains("nodes responded");
+			assertThat(outage.nodes()).extracting("state")
+				.containsExactly(KeyState.HELD, KeyState.UNKNOWN, KeyState.UNKNOWN);
+		}
+	}
+
+	@Test
+	void keyOfSeveralReadersLastsAsLongAsTheLastOne() {
+		List<Holder> readers = List.of(new Holder("1", Kind.READ, 10, "shop"), new Holder("2", Kind.READ, 20, "batch"));
+		assertThat(KeyDescription.of("node", readers))
+			.isEqualTo(new KeyDescription("node", KeyState.HELD, "shop, batch", 20L, null));
 	}
 
 }

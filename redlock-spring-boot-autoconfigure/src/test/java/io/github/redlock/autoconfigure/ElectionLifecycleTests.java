@@ -167,6 +167,16 @@ class ElectionLifecycleTests {
 	}
 
 	@Test
+	void closingChildContextDoesNotEndElectionOfParent() {
+		try (ConfigurableApplicationContext parent = run(this::addElection)) {
+			try (GenericApplicationContext child = new GenericApplicationContext(parent)) {
+				child.refresh();
+			}
+			assertThat(isCandidate(parent)).isTrue();
+		}
+	}
+
+	@Test
 	void electionThatApplicationHasStoppedStaysStopped() {
 		try (ConfigurableApplicationContext context = run((beans) -> beans.registerBean(LeaderElection.class, () -> {
 			LeaderElection election = election(beans);

@@ -78,6 +78,14 @@ class NodeSetTests {
 	}
 
 	@Test
+	void acceptsCredentialsForNodeOfNodeSet() {
+		this.runner.withPropertyValues(NODES)
+			.withPropertyValues("redlock.mode=in-memory", "redlock.sets.billing.nodes[0].name=first",
+					"redlock.credentials.first.password=secret")
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@Test
 	void errorForInvalidNodeIncludesPropertyNameOfNodeSet() {
 		this.runner.withPropertyValues(NODES)
 			.withPropertyValues("redlock.sets.billing.nodes[1].url=redis://127.0.0.1:2")
@@ -116,6 +124,12 @@ class NodeSetTests {
 			return isLocked(redlock);
 		}
 
+		@DistributedLock(key = "a")
+		@DistributedLock(key = "a", redlock = "billing")
+		public boolean isLockedByBothSets(Redlock redlock) {
+			return isLocked(redlock);
+		}
+
 		@DistributedLock(key = "a", redlock = "${which:otherLock}")
 		public boolean isLockedByBean(Redlock redlock) {
 			return isLocked(redlock);
@@ -142,6 +156,7 @@ class NodeSetTests {
 				assertThat(bean.isLockedBySet(primary)).isFalse();
 				assertThat(bean.isLockedByBean(other)).isTrue();
 				assertThat(bean.isLockedByBean(primary)).isFalse();
+				assertThat(List.of(primary, billing)).allMatch(bean::isLockedByBothSets);
 			});
 	}
 

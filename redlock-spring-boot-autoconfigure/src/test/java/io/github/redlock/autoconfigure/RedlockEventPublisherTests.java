@@ -5,6 +5,7 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -26,13 +27,18 @@ import io.github.redlock.event.NodeDownEvent;
 import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.event.NodeUpEvent;
 import io.github.redlock.event.RedlockEvent;
+import io.github.redlock.support.FakeCluster;
+import io.github.redlock.support.FakeNodes;
+import io.github.redlock.support.ShortShutdown;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -177,6 +183,24 @@ class RedlockEventPublisherTests {
 				assertThat(this.published.poll()).isSameAs(direct.get(0)).isInstanceOf(LockAcquiredEvent.class);
 				assertThat(this.published.poll()).isSameAs(direct.get(1)).isInstanceOf(LockReleasedEvent.class);
 			});
+	}
+
+	@Test
+	void startPublishesEarlierEventsOfEachNodeSet() {
+		FakeCluster cluster = new FakeCluster(1);
+		FakeNodes.apply(new ApplicationContextRunner(), cluster)
+			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
+			.with(ShortShutdown::apply)
+			.withPropertyValues("redlock.lock-events=true", "redlock.sets.orders.nodes=a:1")
+			.withInitializer((context) -> {
+				context.addApplicationListener(ApplicationListener.forPayload(this.published::add));
+				((GenericApplicationContext) context).registerBean(SmartInitializingSingleton.class, () -> () -> {
+					context.getBeansOfType(Redlock.class).forEach((name, redlock) -> redlock.acquire(name).release());
+					cluster.time().advance(Duration.ofMillis(1));
+					assertThat(this.published).isEmpty();
+				});
+			})
+			.run((context) -> assertThat(this.published).extracting("nodeSet").containsOnly("redlock", "orders"));
 	}
 
 }

@@ -105,6 +105,17 @@ class ProceedPolicyTests {
 	}
 
 	@Test
+	void countsEachLockThatIsOmitted() {
+		this.runner.withBean(Cache.class).run((context) -> {
+			context.getBean(InMemoryNodes.class).fail();
+			context.getBean(Cache.class).twoOptionalLocks();
+			assertThat(this.meters.get("redlock.proceeded").counters())
+				.extracting((counter) -> counter.getId().getTag("name"))
+				.containsExactlyInAnyOrder("cache", "index");
+		});
+	}
+
+	@Test
 	void unexpectedErrorIsThrownDespiteThePolicy() {
 		this.runner.with(ShortShutdown::apply)
 			.withBean(Cache.class)
@@ -145,6 +156,10 @@ class ProceedPolicyTests {
 		public String threeLocks() {
 			CurrentLock.assertLocked("a", "z");
 			return describeCall();
+		}
+
+		@DistributedLock(name = "index", onNoQuorum = LockFailurePolicy.PROCEED)
+		public void twoOptionalLocks() {
 		}
 
 	}

@@ -72,6 +72,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import org.springframework.transaction.reactive.TransactionalOperator;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -607,6 +608,51 @@ class TransactionGuardTests {
 		assertThat(this.trace).containsExactly("rollback", "commit");
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "a", "b" })
+	void reactiveTransactionReportsLossOfEitherLockAndReleasesTheOther(String lost) {
+		run(new ReactiveManager(), (bean) -> {
+			Mono<Void> loss = Mono.fromRunnable(() -> this.cluster.nodes().forEach((node) -> node.delete(lost)));
+			assertThat(loss(bean.inTransaction(bean.twoLocks().then(loss))).getResources()).containsExactly(lost);
+			assertThat(this.cluster.holding("a") + this.cluster.holding("b")).isZero();
+		});
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "REQUIRES_NEW", "NOT_SUPPORTED" })
+	void suspendedReactiveTransactionKeepsItsLockForInnerCall(Propagation propagation) {
+		ReactiveManager manager = new ReactiveManager();
+		TransactionalOperator inner = TransactionalOperator.create(manager,
+				new DefaultTransactionDefinition(propagation.value()));
+		run(manager, (bean) -> {
+			Sinks.Empty<Void> pause = Sinks.empty();
+			Mono<Void> call = bean.lockedFlux(Flux.empty()).then();
+			CompletableFuture<Void> result = bean
+				.inTransaction(call.then(inner.transactional(pause.asMono().then(call))))
+				.toFuture();
+			this.cluster.time().advance(Duration.ofMinutes(1));
+			assertThat(this.cluster.holding("a")).isEqualTo(3);
+			pause.tryEmitEmpty();
+			this.cluster.time().advance(Duration.ofSeconds(1));
+			assertThat(result).isCompleted();
+			assertThat(this.cluster.holding("a")).isZero();
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void reportsReactiveRollbackOnlyIfInnerTransactionWasReadOnly(boolean readOnly) {
+		ReactiveManager manager = new ReactiveManager();
+		DefaultTransactionDefinition definition = new DefaultTransactionDefinition(Propagation.REQUIRES_NEW.value());
+		definition.setReadOnly(readOnly);
+		run(manager, (bean) -> {
+			Mono<Void> inner = TransactionalOperator.create(manager, definition)
+				.transactional(bean.inTransaction(Mono.empty()));
+			Mono<Void> work = bean.lockedFlux(Flux.empty()).then(inner).then(Mono.fromRunnable(this::lose));
+			assertThat(loss(bean.inTransaction(work)).isRolledBack()).isEqualTo(readOnly);
+		});
+	}
+
 	@Test
 	void endlessWaitInsideReactiveTransactionEndsAfterOneTtl() {
 		this.cluster.client().acquire("a", Duration.ofHours(1));
@@ -967,6 +1013,12 @@ class TransactionGuardTests {
 
 		@DistributedLock(key = "a", waitTime = Long.MAX_VALUE)
 		public Mono<Void> patient() {
+			return Mono.empty();
+		}
+
+		@DistributedLock("a")
+		@DistributedLock("b")
+		public Mono<Void> twoLocks() {
 			return Mono.empty();
 		}
 

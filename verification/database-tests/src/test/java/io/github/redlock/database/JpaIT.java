@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.OffsetTime;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 
 import io.github.redlock.CurrentLock;
@@ -391,6 +392,35 @@ class JpaIT {
 				assertConflict(shop()::buy);
 			});
 			assertThat(sold()).isEqualTo(2);
+		}
+
+		@Test
+		void rejectsUpdateOfEntityThatWasLoadedUnderOuterLockOnly() {
+			inView((entities) -> this.redlock.run("job", (job) -> {
+				item();
+				sellElsewhere();
+				assertConflict(shop()::buy);
+			}));
+			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void rejectsUpdateOfEntityThatWasLoadedUnderEarlierKeptLocks() {
+			inView((entities) -> {
+				Lock first = this.redlock.getLock("first");
+				first.lock();
+				Lock second = this.redlock.getLock("second");
+				second.lock();
+				// Load before the transaction, whose snapshot would hide the change.
+				item();
+				sellElsewhere();
+				assertConflict(() -> stock().transaction(() -> {
+					second.unlock();
+					first.unlock();
+					shop().buy();
+				}));
+			});
+			assertThat(sold()).isOne();
 		}
 
 		@Test

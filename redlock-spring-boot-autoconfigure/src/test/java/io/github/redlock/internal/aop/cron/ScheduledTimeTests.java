@@ -259,6 +259,18 @@ class ScheduledTimeTests {
 	}
 
 	@Test
+	void twoBeansOfOneClassBothRun() {
+		at("01:00:00", start(Job.class, SecondJob.class), start(Job.class, SecondJob.class));
+		assertThat(this.work.runs).hasSize(2);
+	}
+
+	@Test
+	void onlyScheduledLockAmongPlainLocksReservesTime() {
+		at("01:00:00", start(JobAmongPlainLocks.class, PlainLock.class));
+		assertThat(reservations()).containsExactly("scheduled-time:{job}:2026-01-01T01:00:00Z");
+	}
+
+	@Test
 	void lessFrequentTaskProlongsSharedReservation() {
 		Instance first = start(Job.class, OtherJob.class);
 		Instance late = start(OtherJob.class);
@@ -811,6 +823,34 @@ class ScheduledTimeTests {
 		@DistributedLock(name = "other", waitTime = 0, onContention = LockFailurePolicy.SKIP)
 		public void run() {
 			this.work.run("job");
+		}
+
+	}
+
+	static class SecondJob {
+
+		@Bean
+		Job anotherJob() {
+			return new Job();
+		}
+
+	}
+
+	static class PlainLock {
+
+		@DistributedLock
+		public void update() {
+		}
+
+	}
+
+	static class JobAmongPlainLocks extends PlainLock {
+
+		@Async
+		@Scheduled(cron = HOURLY)
+		@DistributedLock(name = "other")
+		@ScheduledLock(name = "job")
+		public void run() {
 		}
 
 	}

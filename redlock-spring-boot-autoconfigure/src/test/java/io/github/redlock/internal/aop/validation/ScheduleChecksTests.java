@@ -70,6 +70,7 @@ class ScheduleChecksTests {
 
 		/** A profile that does not enable scheduling need not define the property. */
 		@Scheduled(cron = "${undefined}")
+		@Scheduled(cron = "@daily")
 		@Scheduled(fixedRate = 60_000)
 		@ScheduledLock(name = "undefined", holdAtLeast = "2h")
 		public void undefined() {

@@ -157,6 +157,28 @@ class RedlockMetricsTests {
 	}
 
 	@Test
+	void gaugesDescribeTheirOwnNodeSetAndNode() {
+		DefaultRedlock idle = new FakeCluster(3).client((builder) -> builder.name("idle").observer(this.metrics));
+		this.metrics.bind(new RedlockSet("orders", this.redlock, null));
+		this.metrics.bind(new RedlockSet("idle", idle, null));
+		idle.acquire("a").release();
+		this.cluster.node(1).refuse(true);
+		List.of("a", "b").forEach(this.redlock::acquire);
+		this.redlock.acquireAsync("a", LockOptions.builder().waitTime(Duration.ofHours(1)).build());
+		this.cluster.time().advance(Duration.ofSeconds(60));
+		List<String> gauges = List.of("held", "waiters", "held.age", "nodes.available", "nodes.quarantined",
+				"nodes.conflict");
+		assertThat(gauges).map((name) -> gauge(name, "set", "orders")).containsExactly(2, 1, 60, 2, 0, 0);
+		assertThat(gauges).map((name) -> gauge(name, "set", "idle")).containsExactly(0, 0, 0, 3, 0, 0);
+		assertThat(this.cluster.nodes()).map((node) -> gauge("node.available", "set", "orders", "node", node.name()))
+			.containsExactly(1, 0, 1);
+	}
+
+	private int gauge(String name, String... tags) {
+		return (int) this.registry.get("redlock." + name).tags(tags).gauge().value();
+	}
+
+	@Test
 	void ageIgnoresLeaderWithCustomLabel() {
 		try (DefaultRedlock client = TestClients.builder()
 			.nodes(new InMemoryNodes(System::nanoTime).newNodes())

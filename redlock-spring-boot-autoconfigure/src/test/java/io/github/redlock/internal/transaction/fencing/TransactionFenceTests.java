@@ -53,6 +53,7 @@ import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -246,6 +247,24 @@ class TransactionFenceTests {
 		InOrder order = inOrder(this.table);
 		then(this.table).should(order, times(ends)).endSnapshot();
 		then(this.table).should(order, times(2)).store(any(), anyLong(), any());
+	}
+
+	@Test
+	void innerTransactionOnAnotherRouteStoresItsOwnToken() {
+		JdbcTemplate tenant = this.opened.add(DatabaseServer.h2()).jdbc();
+		DelegatingDataSource routing = new DelegatingDataSource(tenant.getDataSource());
+		FencingTable routed = FencingTable.open(routing, (embedded) -> true);
+		DataSourceTransactionManager manager = new DataSourceTransactionManager(routing);
+		new TransactionGuard(new Warnings(false), () -> routed, (resource) -> false)
+			.postProcessAfterInitialization(manager, "manager");
+		TransactionTemplate template = new TransactionTemplate(manager);
+		template.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+		new FakeCluster(1).client().run("b", (lock) -> template.executeWithoutResult((outer) -> {
+			routing.setTargetDataSource(this.dataSource);
+			template.execute((inner) -> null);
+		}));
+		assertThat(List.of(tenant, this.jdbc))
+			.allSatisfy((each) -> assertThat(each.queryForList("SELECT * FROM redlock_fence")).hasSize(1));
 	}
 
 	private DataSourceTransactionManager guardedManager() {
