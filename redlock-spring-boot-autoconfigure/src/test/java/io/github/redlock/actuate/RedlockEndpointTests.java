@@ -12,17 +12,25 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.actuate.RedlockEndpoint.KeyDescription;
 import io.github.redlock.actuate.RedlockEndpoint.KeyState;
+import io.github.redlock.actuate.RedlockEndpoint.LockDescription;
 import io.github.redlock.actuate.RedlockEndpoint.LocksDescription;
+import io.github.redlock.actuate.RedlockEndpoint.SetDescription;
+import io.github.redlock.actuate.RedlockEndpoint.WaiterDescription;
 import io.github.redlock.internal.client.memory.InMemoryNodes;
 import io.github.redlock.internal.core.node.Inspectable.Holder;
 import io.github.redlock.internal.core.node.Inspectable.Kind;
 import io.github.redlock.internal.core.node.LockNode;
+import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.TestClients;
 import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.aop.framework.ProxyFactory;
 
@@ -81,6 +89,38 @@ class RedlockEndpointTests {
 		List<Holder> readers = List.of(new Holder("1", Kind.READ, 10, "shop"), new Holder("2", Kind.READ, 20, "batch"));
 		assertThat(KeyDescription.of("node", readers))
 			.isEqualTo(new KeyDescription("node", KeyState.HELD, "shop, batch", 20L, null));
+	}
+
+	@Test
+	void describesHoldersAndWaiters() {
+		FakeCluster cluster = new FakeCluster(3);
+		Redlock redlock = cluster.client();
+		LockHandle lock = redlock.acquire("a", LockOptions.builder().label("pay").build());
+		cluster.time().advance(Duration.ofSeconds(1));
+		redlock.acquireAsync("a", LockOptions.builder().label("refund").waitTime(Duration.ofHours(1)).build());
+		cluster.time().advance(Duration.ofSeconds(2));
+		SetDescription set = new RedlockEndpoint(() -> Map.of("redlock", redlock)).sets().get("redlock");
+		String thread = Thread.currentThread().getName();
+		assertThat(set.quorum()).isEqualTo(2);
+		assertThat(set.availableNodes()).isEqualTo(3);
+		assertThat(set.held()).containsExactly(new LockDescription(List.of("a"), "pay", 3000,
+				lock.remainingValidity().toMillis(), 0, lock.fencingToken(), thread));
+		assertThat(set.waiting()).containsExactly(new WaiterDescription(List.of("a"), "refund", 2000, thread));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1000, false", "1001, true" })
+	void listsAtMostOneThousandLocks(int count, boolean truncated) {
+		try (InMemoryLocks locks = InMemoryLocks.create()) {
+			IntStream.range(0, count).forEach((i) -> locks.hold("order:" + i, Duration.ofHours(1)));
+			LocksDescription found = new RedlockEndpoint(() -> Map.of("redlock", locks.getRedlock())).locks("redlock",
+					"locks", "");
+			assertThat(found.truncated()).isEqualTo(truncated);
+			assertThat(found.locks()).hasSize(1000)
+				.first()
+				.extracting("permitsInUse", "holders", "waiters")
+				.containsExactly(0, 1, 0);
+		}
 	}
 
 }

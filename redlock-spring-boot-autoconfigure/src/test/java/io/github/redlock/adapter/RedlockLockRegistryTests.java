@@ -6,9 +6,11 @@
 package io.github.redlock.adapter;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 
+import io.github.redlock.CurrentLock;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
@@ -49,6 +51,20 @@ class RedlockLockRegistryTests {
 			assertThat(cluster.holding("orders:1")).isEqualTo(3);
 			lock.unlock();
 		}
+	}
+
+	@Test
+	void tryLockUsesGivenWaitTimeAndTtl() throws InterruptedException {
+		FakeCluster cluster = new FakeCluster(1);
+		cluster.node(0).hold("orders:1", "other-client", Duration.ofSeconds(6));
+		DistributedLock lock = (DistributedLock) new RedlockLockRegistry(cluster.client(), "orders").obtain("1");
+		assertThat(lock.tryLock(2, TimeUnit.SECONDS)).isFalse();
+		assertThat(lock.tryLock(Duration.ofSeconds(3), Duration.ofSeconds(9))).isFalse();
+		assertThat(cluster.time().elapsed()).hasSeconds(5);
+		assertThat(lock.tryLock(Duration.ofSeconds(3), Duration.ofSeconds(9))).isTrue();
+		Duration ttl = CurrentLock.get().ttl();
+		lock.unlock();
+		assertThat(ttl).hasSeconds(9);
 	}
 
 	@Test

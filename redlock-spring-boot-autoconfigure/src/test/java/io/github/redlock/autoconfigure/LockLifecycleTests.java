@@ -24,6 +24,7 @@ import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+import io.github.redlock.RedlockListener;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.internal.client.memory.InMemoryNodes;
 import io.github.redlock.support.LogCapture;
@@ -48,6 +49,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.BDDMockito.willAnswer;
 import static org.mockito.Mockito.mock;
@@ -239,6 +241,22 @@ class LockLifecycleTests {
 			}).given((DisposableBean) executor).destroy();
 		});
 		assertThat(done).containsExactlyInAnyOrder("redlock", "other");
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { RedlockBuilderCustomizer.class, RedlockListener.class })
+	void executorOfCustomizerOrListenerOutlivesClient(Class<Object> type) {
+		done.clear();
+		Executor executor = mock(Executor.class, withSettings().extraInterfaces(DisposableBean.class));
+		this.runner.withBean("executor", Executor.class, () -> executor)
+			.withBean("user", type, () -> mock(type), (definition) -> definition.setDependsOn("executor"))
+			.run((context) -> {
+				Redlock redlock = context.getBean(Redlock.class);
+				willAnswer((call) -> done.add(String.valueOf(catchThrowable(() -> redlock.acquire("a").release()))))
+					.given((DisposableBean) executor)
+					.destroy();
+			});
+		assertThat(done).singleElement().asString().contains("closed");
 	}
 
 	@Test

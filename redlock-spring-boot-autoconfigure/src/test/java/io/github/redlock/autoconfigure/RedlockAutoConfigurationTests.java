@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Mockito;
 
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -349,6 +350,31 @@ class RedlockAutoConfigurationTests {
 				assertThat(cluster.time().elapsed().minus(start)).isEqualTo(Duration.ofSeconds(3));
 
 			});
+	}
+
+	@Test
+	void passesEachClientPropertyToItsOwnSetting() {
+		List<Redlock.Builder> builders = new ArrayList<>();
+		this.runner
+			.withPropertyValues("redlock.mode=in-memory", "redlock.connect-timeout=2s", "redlock.replica-timeout=3s",
+					"redlock.fail-fast-after=4s", "redlock.on-conflicting-nodes=warn", "redlock.owner-in-values=false")
+			.withBean(RedlockBuilderCustomizer.class, () -> (set, builder) -> builders.add(builder))
+			.run((context) -> assertThat(context.getBean(DefaultRedlock.class).defaultOptions().failFastAfter())
+				.hasValue(Duration.ofSeconds(4)));
+		assertThat(builders.get(0)).extracting("connectTimeout", "replicaTimeout", "failOnConflict", "owner")
+			.containsExactly(Duration.ofSeconds(2), Duration.ofSeconds(3), false, "");
+	}
+
+	@Test
+	void appliesBuilderCustomizersInTheirOrder() {
+		List<Integer> applied = new ArrayList<>();
+		ApplicationContextRunner runner = this.runner.withPropertyValues("redlock.mode=in-memory");
+		for (int order : List.of(2, 1, 3)) {
+			runner = runner.withBean("customizer" + order, RedlockBuilderCustomizer.class,
+					() -> (set, builder) -> applied.add(order),
+					(definition) -> definition.setAttribute(AbstractBeanDefinition.ORDER_ATTRIBUTE, order));
+		}
+		runner.run((context) -> assertThat(applied).containsExactly(1, 2, 3));
 	}
 
 	@Test

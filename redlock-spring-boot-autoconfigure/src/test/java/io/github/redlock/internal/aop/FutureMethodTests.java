@@ -260,6 +260,21 @@ class FutureMethodTests extends SingleResultContract implements AnnotatedMethodC
 	}
 
 	@Test
+	void asyncMethodWaitsForItsFutureBeforeRelease() {
+		work = new CompletableFuture<>() {
+
+			@Override
+			public String get() {
+				complete("held on " + FutureMethodTests.this.cluster.holding("a") + " nodes");
+				return join();
+			}
+
+		};
+		// Without @EnableAsync, this thread plays the executor.
+		assertThat(bean(AsyncService.class).run()).isCompletedWithValue("held on 3 nodes");
+	}
+
+	@Test
 	void propagatesAsyncMethodFailureUnchanged() {
 		AsyncService bean = bean(AsyncService.class, AsyncConfiguration.class);
 		work.completeExceptionally(new IllegalStateException("test failure"));

@@ -167,6 +167,19 @@ class LockObservationTests {
 	}
 
 	@Test
+	void observationOfSubscriberIsParent() {
+		run((service, locks) -> {
+			Observation request = Observation.start("request", this.registry);
+			service.mono("a")
+				.contextWrite((context) -> context.put(LockObservation.REACTOR_KEY, request))
+				.block(Duration.ofSeconds(20));
+			assertThat(this.registry).hasObservationWithNameEqualTo(LockObservation.NAME)
+				.that()
+				.hasParentObservationEqualTo(request);
+		});
+	}
+
+	@Test
 	void recordsMethodException() {
 		run((service, locks) -> {
 			assertThatIllegalStateException().isThrownBy(() -> service.failing("a"));

@@ -8,6 +8,7 @@ package io.github.redlock.internal.aop;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.task.TaskDecorator;
@@ -103,6 +105,23 @@ class TaskDecoratorsTests {
 			assertThat(redlock.usingAsync("a", (lock) -> tenant())).succeedsWithin(TIMEOUT).isNull();
 		});
 		assertThat(this.captures).hasValue(0);
+	}
+
+	@Test
+	void lastDecoratorIsOutermost() {
+		List<Integer> entered = new CopyOnWriteArrayList<>();
+		ApplicationContextRunner runner = this.runner;
+		for (int order : List.of(2, 1, 3)) {
+			TaskDecorator decorator = (task) -> () -> {
+				entered.add(order);
+				task.run();
+			};
+			runner = runner.withBean("decorator" + order, TaskDecorator.class, () -> decorator,
+					(definition) -> definition.setAttribute(AbstractBeanDefinition.ORDER_ATTRIBUTE, order));
+		}
+		runner.run((context) -> assertThat(context.getBean(Service.class).call(TaskDecoratorsTests::tenant))
+			.succeedsWithin(TIMEOUT));
+		assertThat(entered).containsExactly(3, 2, 1);
 	}
 
 	@Test

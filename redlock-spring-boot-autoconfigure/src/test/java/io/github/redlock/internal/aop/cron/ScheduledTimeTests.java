@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -30,6 +31,8 @@ import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
+import io.github.redlock.internal.core.options.LockOverrides;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
@@ -95,7 +98,7 @@ class ScheduledTimeTests {
 
 	private final Work work = new Work();
 
-	private Consumer<Redlock.Builder> customizer = (builder) -> {
+	private Consumer<DefaultRedlockBuilder> customizer = (builder) -> {
 	};
 
 	private Instance start(Class<?>... beans) {
@@ -614,6 +617,18 @@ class ScheduledTimeTests {
 			at("01:00:00");
 			refuse(true);
 			assertEndsAt(Duration.ofSeconds(3), timeToFail(instance.scheduler::runDueTasks));
+		}
+
+		@Test
+		void failFastLimitOfLockOverridesDefault() {
+			LockOptions own = LockOptions.builder().failFastAfter(Duration.ofSeconds(5)).build();
+			ScheduledTimeTests.this.customizer = (builder) -> builder
+				.defaultOptions(LockOptions.builder().failFastAfter(Duration.ofSeconds(3)).build())
+				.overrides(new LockOverrides(Map.of("job", own)));
+			Instance instance = start(Job.class);
+			at("01:00:00");
+			refuse(true);
+			assertEndsAt(Duration.ofSeconds(5), timeToFail(instance.scheduler::runDueTasks));
 		}
 
 		@ParameterizedTest

@@ -19,10 +19,12 @@ import java.util.regex.Pattern;
 import io.github.redlock.LeaderElection;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.RedlockSet;
 import io.github.redlock.internal.client.memory.InMemoryNodes;
+import io.github.redlock.internal.core.event.RedlockObserver;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.TestClients;
 import io.micrometer.core.instrument.Meter;
@@ -101,11 +103,29 @@ class RedlockMetricsTests {
 		assertThat(this.registry.get("redlock.lost").tags("name", "none").counter().count())
 			.as("counter is registered before the first loss")
 			.isZero();
+		assertThat(this.registry.get("redlock.extensions.failed").tags("name", "pay").counter().count()).isPositive();
+		assertThat(this.registry.get("redlock.releases.unconfirmed").tags("name", "none").counter().count()).isOne();
 		assertThat(this.registry.get("redlock.quorum.margin").gauge().value()).isEqualTo(-1);
 		assertThat(this.registry.get("redlock.node.errors")
 			.tags("node", "node0", "reason", "unreachable")
 			.counter()
 			.count()).isPositive();
+	}
+
+	@Test
+	void eachTimerRecordsItsOwnDuration() {
+		this.metrics.acquired("pay", Duration.ofSeconds(3), Duration.ofSeconds(2));
+		this.metrics.notAcquired("pay", Reason.HELD, Duration.ofSeconds(7), Duration.ofSeconds(4));
+		this.metrics.ended("pay", RedlockObserver.End.RELEASED, Duration.ofSeconds(10));
+		this.metrics.ended("pay", RedlockObserver.End.LOST, Duration.ofSeconds(20));
+		assertThat(seconds("redlock.acquire", "outcome", "acquired")).isEqualTo(3);
+		assertThat(seconds("redlock.acquire", "outcome", "held")).isEqualTo(7);
+		assertThat(seconds("redlock.queue")).isEqualTo(6);
+		assertThat(seconds("redlock.hold")).isEqualTo(30);
+	}
+
+	private double seconds(String timer, String... tags) {
+		return this.registry.get(timer).tags(tags).timer().totalTime(TimeUnit.SECONDS);
 	}
 
 	/**

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.ArgumentCaptor;
 import org.mockito.InOrder;
 
 import org.springframework.dao.CannotAcquireLockException;
@@ -247,6 +248,17 @@ class TransactionFenceTests {
 		InOrder order = inOrder(this.table);
 		then(this.table).should(order, times(ends)).endSnapshot();
 		then(this.table).should(order, times(2)).store(any(), anyLong(), any());
+	}
+
+	@Test
+	void locksRowsInOrderOfTheirKeys() {
+		TransactionTemplate template = new TransactionTemplate(guardedManager());
+		new FakeCluster(1).client()
+			.run(List.of("a", "b", "c", "d", "e"), LockOptions.defaults(),
+					(lock) -> template.execute((status) -> null));
+		ArgumentCaptor<String> keys = ArgumentCaptor.captor();
+		then(this.table).should(times(5)).store(keys.capture(), anyLong(), any());
+		assertThat(keys.getAllValues()).isSorted();
 	}
 
 	@Test
