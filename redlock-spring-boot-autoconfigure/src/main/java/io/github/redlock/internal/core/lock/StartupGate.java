@@ -52,6 +52,11 @@ public final class StartupGate {
 		return !this.conflict.isDone();
 	}
 
+	/** Return whether the check has ended without a conflict. */
+	boolean isOpen() {
+		return !isPending() && this.conflict.join().isEmpty();
+	}
+
 	/**
 	 * Begin the check, unless that has already happened.
 	 * @return a stage that completes at the end of the check, on a thread that must not

@@ -70,7 +70,7 @@ class MembershipTests {
 	}
 
 	@Test
-	void firstLocksWaitForCheckAndKeepTheirWaitTime() {
+	void firstLocksWaitForCheckAndKeepTheirOrderAndWaitTime() {
 		this.connections = new CompletableFuture<>();
 		DefaultRedlock cold = builder("a1 a2 a3").create().redlock();
 		LockOptions options = LockOptions.builder().waitTime(Duration.ofSeconds(2)).build();
@@ -80,7 +80,7 @@ class MembershipTests {
 		assertThat(calls).noneMatch(CompletableFuture::isDone);
 		this.connections.complete(null);
 		advanceSeconds(1);
-		assertThat(calls).filteredOn(CompletableFuture::isDone).hasSize(1);
+		assertThat(calls).map(CompletableFuture::isDone).containsExactly(true, false);
 		calls.forEach((call) -> call.thenAccept(LockHandle::releaseAsync));
 		advanceSeconds(1);
 		assertThat(calls).allSatisfy((call) -> assertThat(call).isCompleted());
