@@ -6,29 +6,39 @@
 package io.github.redlock.integration;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-import io.github.redlock.NoQuorumException;
+import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockMetricsAutoConfiguration;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.support.RedisServers;
 import io.micrometer.core.instrument.Clock;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.tracer.common.SpanContext;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import redis.clients.jedis.Jedis;
 
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
@@ -73,13 +83,27 @@ class EarlyClientIT {
 			.run((context) -> assertThat(context.getBean(DefaultRedlock.class).startupConflict()).isDone());
 	}
 
-	@Test
-	void earlyLockRecordsFirstMetricOnItsOwnThread() {
+	static Stream<Consumer<Redlock>> earlyCalls() {
+		return Stream.of((redlock) -> redlock.tryAcquire("a"),
+				(redlock) -> redlock.tryAcquireAsync("a", LockOptions.defaults()).join(),
+				(redlock) -> redlock.inspect("a"), Redlock::status);
+	}
+
+	@ParameterizedTest
+	@MethodSource("earlyCalls")
+	void earlyCallRecordsFirstMetricOnItsOwnThread(Consumer<Redlock> call) {
 		this.servers.close();
-		withExemplars().withBean(Migration.class)
-			.run((context) -> assertThat(context).getFailure()
-				.hasStackTraceContaining(NoQuorumException.class.getName()));
+		startWith((beans) -> catchThrowable(() -> call.accept(beans.getBean(Redlock.class))));
 		assertThat(this.measuringThreads).startsWith(Thread.currentThread());
+	}
+
+	@Test
+	void earlyCallDoesNotFollowFirstMetricOfAnotherThread() {
+		startWith((beans) -> {
+			CompletableFuture.runAsync(beans.getBean(MeterRegistry.class).counter("polls")::increment).join();
+			beans.getBean(Redlock.class).status();
+		});
+		assertThat(this.measuringThreads).hasSize(1);
 	}
 
 	/**
@@ -98,6 +122,13 @@ class EarlyClientIT {
 			.run((context) -> assertThat(context.getBean(PrometheusMeterRegistry.class).scrape())
 				.contains("redlock_acquire")
 				.doesNotContain("redlock_startup"));
+	}
+
+	private void startWith(Consumer<BeanFactory> earlyWork) {
+		withExemplars()
+			.withInitializer((context) -> ((GenericApplicationContext) context).registerBean(InitializingBean.class,
+					() -> () -> earlyWork.accept(context)))
+			.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	private ApplicationContextRunner withExemplars() {

@@ -25,7 +25,9 @@ import io.github.redlock.internal.client.RedlockSet;
 import io.github.redlock.internal.core.event.RedlockObserver;
 import io.github.redlock.internal.core.lock.ActiveLocks;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
@@ -83,6 +85,11 @@ public final class RedlockMetrics implements RedlockObserver {
 	 */
 	@Override
 	public void warmUp() {
+		if (this.registry.getMeters().stream().anyMatch(RedlockMetrics::hasMeasured)) {
+			// The lookup has either ended, or is waiting for this thread. A further
+			// measurement would then wait for it in turn.
+			return;
+		}
 		Counter temporary = this.registry.counter("redlock.startup");
 		try {
 			temporary.increment();
@@ -90,6 +97,12 @@ public final class RedlockMetrics implements RedlockObserver {
 		finally {
 			this.registry.remove(temporary);
 		}
+	}
+
+	private static boolean hasMeasured(Meter meter) {
+		return (meter instanceof Counter counter && counter.count() > 0)
+				|| (meter instanceof Timer timer && timer.count() > 0)
+				|| (meter instanceof DistributionSummary summary && summary.count() > 0);
 	}
 
 	/** Register the gauges of a node set. */

@@ -8,6 +8,7 @@ package io.github.redlock.internal.core.lock;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
+import io.github.redlock.internal.core.event.RedlockObserver;
 import io.github.redlock.internal.core.quorum.NodeGroup;
 import io.github.redlock.internal.core.waiting.AdmissionControl;
 import io.github.redlock.internal.core.waiting.WaitQueues;
@@ -34,6 +35,16 @@ public record LockContext(NodeGroup nodes, WaitQueues queues, ActiveLocks active
 
 	long nanoTime() {
 		return this.nodes.time.nanoTime();
+	}
+
+	/**
+	 * Prepare the metrics on the thread of a call that needs the nodes before the startup
+	 * has connected to them.
+	 */
+	public void warmUpMetrics() {
+		if (this.startup.isPending()) {
+			this.nodes.events.observe(RedlockObserver::warmUp);
+		}
 	}
 
 }
