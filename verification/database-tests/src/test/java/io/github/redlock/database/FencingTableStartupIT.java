@@ -10,6 +10,9 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 import javax.sql.DataSource;
 
@@ -18,6 +21,7 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.internal.transaction.fencing.FencingTable;
+import io.github.redlock.internal.transaction.fencing.FencingTableCleanup;
 import org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +53,8 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.willReturn;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.mockConstruction;
+import static org.mockito.Mockito.verify;
 
 /** Tests the startup checks of the fencing table. */
 class FencingTableStartupIT {
@@ -159,9 +165,22 @@ class FencingTableStartupIT {
 				database());
 		assertFails(one.withBean("second", DataSourceTransactionManager.class, database()), "2 data sources",
 				"@Primary");
-		one.withBean("second", DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(database()),
+		DataSource primary = database();
+		one.withBean("second", DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(primary),
 				(definition) -> definition.setPrimary(true))
-			.run((context) -> assertThat(context).hasSingleBean(FencingTable.class));
+			.run((context) -> assertThat(new JdbcTemplate(primary).queryForList("SELECT * FROM redlock_fence"))
+				.isEmpty());
+	}
+
+	@Test
+	void passesRetentionToCleanup() {
+		List<Object> arguments = new ArrayList<>();
+		try (var cleanups = mockConstruction(FencingTableCleanup.class,
+				(cleanup, call) -> arguments.addAll(call.arguments()))) {
+			this.runner.withPropertyValues("redlock.fencing.jdbc.retention=3d")
+				.run((context) -> verify(cleanups.constructed().get(0)).start());
+		}
+		assertThat(arguments).contains(Duration.ofDays(3));
 	}
 
 	@Test
