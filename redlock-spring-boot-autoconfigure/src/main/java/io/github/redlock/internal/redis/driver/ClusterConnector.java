@@ -206,7 +206,7 @@ public final class ClusterConnector {
 			}
 			// A server without slots can still join another cluster.
 			boolean withoutSlots = ranges.isEmpty();
-			shard.outdated = () -> withoutSlots;
+			shard.watchWith(() -> withoutSlots);
 			return shard;
 		}
 		catch (RuntimeException | Error ex) {

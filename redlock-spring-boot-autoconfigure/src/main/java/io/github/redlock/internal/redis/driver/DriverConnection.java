@@ -7,7 +7,6 @@ package io.github.redlock.internal.redis.driver;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.core.concurrent.BackgroundLogger;
@@ -30,11 +29,7 @@ public abstract class DriverConnection implements AutoCloseable {
 
 	private final Runnable onClose;
 
-	/** Watches for a failover if Sentinel has supplied the address of this connection. */
-	volatile @Nullable FailoverWatcher watcher;
-
-	/** Whether the server must be looked up or checked again before the next batch. */
-	volatile BooleanSupplier outdated = () -> false;
+	private volatile @Nullable Watcher watcher;
 
 	DriverConnection(Runnable disconnect, Runnable onClose) {
 		this.disconnect = disconnect;
@@ -99,8 +94,17 @@ public abstract class DriverConnection implements AutoCloseable {
 	 * because it is closed or its server is no longer the master.
 	 */
 	public boolean isStale() {
-		FailoverWatcher current = this.watcher;
-		return this.outdated.getAsBoolean() || (current != null && current.hasMasterChanged());
+		Watcher current = this.watcher;
+		return current != null && current.isOutdated();
+	}
+
+	/**
+	 * Let a watcher decide when this connection becomes {@linkplain #isStale() stale}. A
+	 * connection has at most one watcher, which the code that has looked up its server
+	 * sets before the first batch.
+	 */
+	void watchWith(Watcher watcher) {
+		this.watcher = watcher;
 	}
 
 	/**
@@ -117,7 +121,7 @@ public abstract class DriverConnection implements AutoCloseable {
 
 	@Override
 	public void close() {
-		Optional.ofNullable(this.watcher).ifPresent(FailoverWatcher::stop);
+		Optional.ofNullable(this.watcher).ifPresent(Watcher::stop);
 		try {
 			this.disconnect.run();
 		}
@@ -134,12 +138,16 @@ public abstract class DriverConnection implements AutoCloseable {
 
 	}
 
-	/** Detects that the server of a connection is no longer the master. */
-	interface FailoverWatcher {
+	/** Detects that a connection may lead to the wrong server, as after a failover. */
+	@FunctionalInterface
+	interface Watcher {
 
-		boolean hasMasterChanged();
+		/** Return whether the server must be looked up or checked again. */
+		boolean isOutdated();
 
-		void stop();
+		/** Stop watching, because the connection is being closed. */
+		default void stop() {
+		}
 
 	}
 

@@ -56,7 +56,7 @@ final class RedisClientSockets {
 	 */
 	DriverConnection openUntilPoolCloses(String node, Duration readTimeout) {
 		DriverConnection connection = open(node, readTimeout);
-		connection.outdated = this.pool::isClosed;
+		connection.watchWith(this.pool::isClosed);
 		return connection;
 	}
 

@@ -32,7 +32,7 @@ import org.springframework.data.redis.connection.NamedNode;
  * The connection becomes stale only if the Sentinels {@linkplain SentinelAgreement agree}
  * on another master. It stays in use while they are silent or tied.
  */
-final class SentinelWatcher implements DriverConnection.FailoverWatcher {
+final class SentinelWatcher implements DriverConnection.Watcher {
 
 	private static final long POLL_MILLIS = 200;
 
@@ -74,7 +74,7 @@ final class SentinelWatcher implements DriverConnection.FailoverWatcher {
 			connection = this.connector.openServer(settings, master, this.sentinels.stream().map(Address::host),
 					purpose);
 			if (purpose == Purpose.SCRIPTS) {
-				connection.watcher = this;
+				connection.watchWith(this);
 				DaemonThreads.create("redlock-sentinel-" + this.connector.node(), () -> watch(master)).start();
 			}
 			else {
@@ -167,7 +167,7 @@ final class SentinelWatcher implements DriverConnection.FailoverWatcher {
 	}
 
 	@Override
-	public boolean hasMasterChanged() {
+	public boolean isOutdated() {
 		return this.changed;
 	}
 

@@ -25,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
+import static org.mockito.BDDMockito.willCallRealMethod;
 import static org.mockito.Mockito.mock;
 
 /**
@@ -82,7 +83,7 @@ class ClusterConnectorTests {
 	void acceptsNewMasterThatKnowsFormerMaster() {
 		DriverConnection added = report(OTHER, OTHER, "added");
 		given(added.query("CLUSTER", "NODES")).willReturn("added host:3 master\nknown host:2 master,fail");
-		assertThat(this.cluster.openShard(OTHER).outdated.getAsBoolean()).isFalse();
+		assertThat(this.cluster.openShard(OTHER).isStale()).isFalse();
 	}
 
 	@Test
@@ -97,7 +98,6 @@ class ClusterConnectorTests {
 	void usesServerWithoutSlotsForOnlyOneBatch() {
 		DriverConnection empty = report(MEMBER, MEMBER);
 		given(empty.query("CLUSTER", "SLOTS")).willReturn(List.of());
-		given(empty.isStale()).willCallRealMethod();
 		assertThat(this.cluster.openShard(MEMBER).isStale()).isTrue();
 	}
 
@@ -108,6 +108,8 @@ class ClusterConnectorTests {
 	/** Let a server report that one master has all slots. */
 	private DriverConnection report(Address server, Address master, String... id) {
 		DriverConnection connection = mock();
+		willCallRealMethod().given(connection).watchWith(any());
+		given(connection.isStale()).willCallRealMethod();
 		List<?> description = Stream.concat(Stream.of(master.host(), master.port()), Stream.of(id)).toList();
 		given(connection.query("CLUSTER", "SLOTS")).willReturn(List.of(List.of(0, 16383, description)));
 		this.servers.put(server, connection);
