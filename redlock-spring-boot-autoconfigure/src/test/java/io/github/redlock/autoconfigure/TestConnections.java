@@ -42,8 +42,7 @@ public final class TestConnections {
 	public static Supplier<ConnectionSource> to(int port, String username, String password, int database,
 			SslBundle ssl) {
 		NodeConnection node = NodeTopology.of(new Node("test", "127.0.0.1", port, username, password, database, ssl));
-		return () -> new JedisDriver((name, builder) -> {
-		}).create(node, Duration.ofSeconds(1));
+		return () -> new JedisDriver().create(node, Duration.ofSeconds(1));
 	}
 
 	/** Create a started factory whose connections expose their sockets. */

@@ -10,19 +10,30 @@ import java.util.function.BiConsumer;
 
 import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.internal.redis.driver.JedisSource;
+import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.DefaultJedisClientConfig;
 
 /**
  * Creates the sources of Jedis connections. This class is loaded only if Jedis is in use.
  *
- * @param customizer receives the name of a node and the builder of its client
+ * @param customizer receives the name of a node and the builder of its client, or
+ * {@code null} for the default settings
  */
-public record JedisDriver(BiConsumer<String, DefaultJedisClientConfig.Builder> customizer) implements NodeDriver {
+public record JedisDriver(
+		@Nullable BiConsumer<String, DefaultJedisClientConfig.Builder> customizer) implements NodeDriver {
+
+	/** Create a driver with the default settings. */
+	public JedisDriver() {
+		this(null);
+	}
 
 	@Override
 	public ConnectionSource create(NodeConnection node, Duration connectTimeout) {
-		return new JedisSource(node.servers(), node.sslBundle(), connectTimeout,
-				(builder) -> this.customizer.accept(node.name(), builder));
+		return new JedisSource(node.servers(), node.sslBundle(), connectTimeout, (builder) -> {
+			if (this.customizer != null) {
+				this.customizer.accept(node.name(), builder);
+			}
+		});
 	}
 
 }

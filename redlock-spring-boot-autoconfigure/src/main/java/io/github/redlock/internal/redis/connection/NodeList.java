@@ -44,9 +44,7 @@ public final class NodeList {
 
 	/** Create an empty list whose connections use the default driver. */
 	public NodeList(String property) {
-		this(property, () -> NodeDriver.useJedis(property, null) ? new JedisDriver((node, builder) -> {
-		}) : new LettuceDriver((node, builder) -> {
-		}));
+		this(property, () -> NodeDriver.useJedis(property, null) ? new JedisDriver() : new LettuceDriver());
 	}
 
 	public NodeList(String property, Supplier<NodeDriver> drivers) {
