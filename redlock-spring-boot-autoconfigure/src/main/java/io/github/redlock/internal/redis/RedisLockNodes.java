@@ -14,12 +14,16 @@ import java.util.function.Supplier;
 import io.github.redlock.internal.core.concurrent.DaemonThreads;
 import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
-import io.github.redlock.internal.redis.driver.FactorySource;
+import io.github.redlock.internal.redis.driver.JedisFactorySource;
+import io.github.redlock.internal.redis.driver.LettuceFactorySource;
 import io.github.redlock.internal.redis.driver.NodeConnector;
+import io.github.redlock.internal.redis.driver.OpaqueFactorySource;
 import io.github.redlock.internal.redis.script.LockKeys;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
  * The Redis nodes of one client. The connection factories of these nodes are deliberately
@@ -80,9 +84,19 @@ public final class RedisLockNodes implements AutoCloseable {
 	 * @param waitForReplicas see {@link NodeSettings#waitForReplicas()}
 	 */
 	public void add(String name, RedisConnectionFactory connectionFactory, @Nullable Integer waitForReplicas) {
-		ConnectionSource source = FactorySource.shared(connectionFactory);
+		ConnectionSource source = sourceOf(connectionFactory);
 		add(new NodeConnector(name, () -> source, this.connectTimeout, this.readTimeout),
 				new NodeSettings(name, name, NodeSettings.Topology.of(source), waitForReplicas), this.check);
+	}
+
+	private static ConnectionSource sourceOf(RedisConnectionFactory factory) {
+		if (factory instanceof LettuceConnectionFactory lettuce) {
+			return LettuceFactorySource.shared(lettuce);
+		}
+		if (factory instanceof JedisConnectionFactory jedis) {
+			return JedisFactorySource.shared(jedis);
+		}
+		return new OpaqueFactorySource(factory);
 	}
 
 	/**

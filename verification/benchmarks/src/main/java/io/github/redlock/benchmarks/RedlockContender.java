@@ -18,7 +18,8 @@ import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.internal.core.quorum.CommandTimeout;
 import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.internal.redis.driver.FactorySource;
+import io.github.redlock.internal.redis.driver.JedisFactorySource;
+import io.github.redlock.internal.redis.driver.LettuceFactorySource;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
@@ -85,7 +86,7 @@ final class RedlockContender implements Contender {
 						new RedisStandaloneConfiguration(Nodes.HOST, port), client);
 				factory.setUseUnifiedJedis(false);
 				factory.afterPropertiesSet();
-				return FactorySource.dedicated(factory);
+				return JedisFactorySource.dedicated(factory);
 			});
 		}
 		return nodes;
@@ -96,8 +97,9 @@ final class RedlockContender implements Contender {
 		RedisClusterConfiguration servers = new RedisClusterConfiguration(
 				ports.stream().map((port) -> Nodes.HOST + ":" + port).toList());
 		RedisLockNodes nodes = noNodes(keyPrefix, 1);
-		nodes.add(new NodeSettings("cluster", "cluster", NodeSettings.Topology.CLUSTER, null), () -> FactorySource
-			.dedicated(lettuce ? new LettuceConnectionFactory(servers) : new JedisConnectionFactory(servers)));
+		nodes.add(new NodeSettings("cluster", "cluster", NodeSettings.Topology.CLUSTER, null),
+				() -> lettuce ? LettuceFactorySource.dedicated(new LettuceConnectionFactory(servers))
+						: JedisFactorySource.dedicated(new JedisConnectionFactory(servers)));
 		return nodes;
 	}
 
@@ -107,7 +109,7 @@ final class RedlockContender implements Contender {
 		ports.forEach((port) -> servers.sentinel(Nodes.HOST, port));
 		RedisLockNodes nodes = noNodes(PREFIX, 1);
 		nodes.add(new NodeSettings("sentinel", "sentinel", NodeSettings.Topology.SENTINEL, null),
-				() -> FactorySource.dedicated(new JedisConnectionFactory(servers)));
+				() -> JedisFactorySource.dedicated(new JedisConnectionFactory(servers)));
 		return nodes;
 	}
 

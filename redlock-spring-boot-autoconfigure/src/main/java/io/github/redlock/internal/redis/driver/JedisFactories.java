@@ -12,7 +12,6 @@ import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
@@ -43,7 +42,7 @@ final class JedisFactories {
 	/**
 	 * Create a factory for one server that has the client settings of another factory.
 	 */
-	static RedisConnectionFactory dedicatedCopy(JedisConnectionFactory original, RedisStandaloneConfiguration server,
+	static JedisConnectionFactory dedicatedCopy(JedisConnectionFactory original, RedisStandaloneConfiguration server,
 			@Nullable ServerName name, Duration connectTimeout) {
 		JedisClientConfiguration configuration = original.getClientConfiguration();
 		// Use a proxy, because the other settings differ between Spring Data Redis

@@ -23,14 +23,10 @@ import java.util.function.Supplier;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.lettuce.core.AbstractRedisAsyncCommands;
-import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionStateListener;
-import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.ScriptOutputType;
-import io.lettuce.core.SslOptions;
-import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
@@ -39,15 +35,9 @@ import io.lettuce.core.output.ArrayOutput;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.RedisConnectionFailureException;
-import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.data.redis.connection.RedisSentinelConfiguration;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
-import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
-import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration.LettuceClientConfigurationBuilder;
 import org.springframework.data.redis.connection.lettuce.LettuceConnection;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
-import org.springframework.data.redis.connection.lettuce.RedisCredentialsProviderFactory;
 
 /**
  * A connection that uses the asynchronous Lettuce API directly. A Spring Data Redis
@@ -151,50 +141,6 @@ final class LettuceDriverConnection extends SpringDataConnection {
 		RedisClusterAsyncCommands<byte[], byte[]> commands = connection.getNativeConnection();
 		connection.closePipeline();
 		return commands;
-	}
-
-	/**
-	 * Create a factory for dedicated connections that has the client settings of another
-	 * factory, but does not reconnect automatically.
-	 */
-	static RedisConnectionFactory dedicatedCopy(LettuceConnectionFactory original, RedisStandaloneConfiguration server,
-			@Nullable ServerName name, Purpose purpose, Duration connectTimeout) {
-		LettuceClientConfiguration configuration = original.getClientConfiguration();
-		ClientOptions options = configuration.getClientOptions().orElseGet(ClientOptions::create);
-		SslOptions ssl = options.getSslOptions();
-		LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
-			.clientName("redlock")
-			.commandTimeout(connectTimeout)
-			.shutdownQuietPeriod(Duration.ZERO)
-			.clientOptions(options.mutate()
-				.sslOptions((name != null)
-						? ssl.mutate().sslParameters(() -> name.addTo(ssl.createSSLParameters())).build() : ssl)
-				.timeoutOptions(TimeoutOptions.create())
-				.socketOptions(options.getSocketOptions().mutate().connectTimeout(connectTimeout).build())
-				.build());
-		configuration.getClientResources().ifPresent(builder::clientResources);
-		configuration.getRedisCredentialsProviderFactory()
-			.map((credentials) -> credentialsFor(purpose, original, credentials))
-			.ifPresent(builder::redisCredentialsProviderFactory);
-		if (configuration.isUseSsl()) {
-			builder.useSsl().verifyPeer(configuration.getVerifyMode());
-		}
-		return DedicatedLettuceFactory.start(server, builder);
-	}
-
-	/** Use the application's credentials for Sentinel if a connection leads to one. */
-	private static RedisCredentialsProviderFactory credentialsFor(Purpose purpose, LettuceConnectionFactory original,
-			RedisCredentialsProviderFactory credentials) {
-		RedisSentinelConfiguration sentinels = original.getSentinelConfiguration();
-		return (sentinels == null) ? credentials : new RedisCredentialsProviderFactory() {
-
-			@Override
-			public @Nullable RedisCredentialsProvider createCredentialsProvider(RedisConfiguration server) {
-				return (purpose == Purpose.DISCOVERY) ? credentials.createSentinelCredentialsProvider(sentinels)
-						: credentials.createCredentialsProvider(sentinels);
-			}
-
-		};
 	}
 
 	/** Return the connection to a single server, unless a proxy or a cluster hides it. */

@@ -189,7 +189,7 @@ class DedicatedLettuceFactoryIT {
 			case COPIED -> {
 				LettuceClientConfigurationBuilder settings = LettuceClientConfiguration.builder();
 				customizer.accept(settings);
-				yield FactorySource.shared(new LettuceConnectionFactory(node.servers(), settings.build()))
+				yield LettuceFactorySource.shared(new LettuceConnectionFactory(node.servers(), settings.build()))
 					.forServer((RedisStandaloneConfiguration) node.servers(), null, Purpose.SCRIPTS, TIMEOUT);
 			}
 		};
