@@ -220,7 +220,7 @@
 									<includes>
 										<include>**/redis/*NodeIT.java</include>
 										<include>**/redis/ConnectionRulesIT.java</include>
-										<include>**/driver/DedicatedLettuceFactoryIT.java</include>
+										<include>**/lettuce/DedicatedLettuceFactoryIT.java</include>
 										<include>**/integration/NodeTopologyIT.java</include>
 									</includes>
 									<!-- These tests mostly wait for servers, so run two JVMs in parallel. -->

@@ -13,7 +13,7 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.memory.InMemoryNodes;
-import io.github.redlock.internal.redis.connection.NodeDriver;
+import io.github.redlock.internal.redis.driver.NodeDriver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

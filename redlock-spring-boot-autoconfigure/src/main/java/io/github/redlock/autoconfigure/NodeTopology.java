@@ -8,7 +8,7 @@ package io.github.redlock.autoconfigure;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Sentinel;
-import io.github.redlock.internal.redis.connection.NodeConnection;
+import io.github.redlock.internal.redis.driver.NodeConnection;
 
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisConfiguration;

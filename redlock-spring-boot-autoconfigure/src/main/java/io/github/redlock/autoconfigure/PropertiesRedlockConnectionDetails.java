@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockProperties.Credentials;
-import io.github.redlock.internal.redis.connection.RedisUrl;
+import io.github.redlock.internal.redis.driver.RedisUrl;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.Binder;

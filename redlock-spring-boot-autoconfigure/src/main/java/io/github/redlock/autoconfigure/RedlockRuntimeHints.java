@@ -7,7 +7,7 @@ package io.github.redlock.autoconfigure;
 
 import java.util.List;
 
-import io.github.redlock.internal.redis.connection.NodeDriver;
+import io.github.redlock.internal.redis.driver.NodeDriver;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aot.hint.ExecutableMode;

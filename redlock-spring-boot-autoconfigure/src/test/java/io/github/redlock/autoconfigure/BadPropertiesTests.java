@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 
 import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.internal.redis.connection.RedisUrl;
+import io.github.redlock.internal.redis.driver.RedisUrl;
 import io.github.redlock.support.FuzzInput;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
-import io.github.redlock.internal.redis.connection.NodeList;
+import io.github.redlock.internal.redis.ConfiguredNodes;
 import io.github.redlock.support.LogCapture;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
@@ -126,7 +126,7 @@ class CurrentNodeSettingsTests {
 	@Test
 	void rejectsUnsupportedTlsProtocolAtStartup() {
 		Node node = node("a", "one", SslBundle.of(SslStoreBundle.NONE, null, SslOptions.of(null, Set.of("TLSv9"))));
-		NodeList nodes = new NodeList("redlock.nodes");
+		ConfiguredNodes nodes = new ConfiguredNodes("redlock.nodes");
 		nodes.add(NodeTopology.of(node), () -> NodeTopology.of(node));
 		assertThatExceptionOfType(RedlockConfigurationException.class).isThrownBy(() -> nodes.check(false))
 			.withMessageContaining("TLSv9");

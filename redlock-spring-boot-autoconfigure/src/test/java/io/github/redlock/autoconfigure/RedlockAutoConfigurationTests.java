@@ -22,7 +22,7 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.core.node.LockNode;
-import io.github.redlock.internal.redis.connection.NodeDriver;
+import io.github.redlock.internal.redis.driver.NodeDriver;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeNodes;
 import io.github.redlock.support.LogCapture;

@@ -15,9 +15,10 @@ import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.core.quorum.CommandTimeout;
 import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.internal.redis.connection.JedisDriver;
-import io.github.redlock.internal.redis.connection.NodeConnection;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
+import io.github.redlock.internal.redis.driver.NodeConnection;
+import io.github.redlock.internal.redis.driver.Topology;
+import io.github.redlock.internal.redis.jedis.JedisDriver;
 import io.github.redlock.support.TlsServers;
 
 import org.springframework.boot.ssl.SslBundle;
@@ -91,7 +92,7 @@ public final class TestConnections {
 
 	/** Return the default settings of a standalone node. */
 	public static NodeSettings named(String name) {
-		return new NodeSettings(name, name, NodeSettings.Topology.DIRECT, null);
+		return new NodeSettings(name, name, Topology.DIRECT, null);
 	}
 
 }

@@ -21,11 +21,11 @@ import java.util.stream.Stream;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
-import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.SessionLockNode;
 import io.github.redlock.internal.redis.driver.Address;
-import io.github.redlock.internal.redis.driver.SentinelAgreement;
+import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
+import io.github.redlock.internal.redis.topology.SentinelAgreement;
 import io.github.redlock.simulation.ReplicatingServer.Restart;
 import io.github.redlock.support.TestClients;
 import io.github.redlock.support.VirtualTime;
@@ -336,9 +336,7 @@ public final class FailoverSimulation implements LongFunction<String> {
 			private final List<Address> sentinels = new ArrayList<>(SENTINELS);
 
 			private final SessionLockNode node = new SessionLockNode(Run.this.time,
-					(Run.this.access == Access.SENTINELS) ? NodeSettings.Topology.SENTINEL
-							: NodeSettings.Topology.DIRECT,
-					this::connect);
+					(Run.this.access == Access.SENTINELS) ? Topology.SENTINEL : Topology.DIRECT, this::connect);
 
 			private final Redlock redlock;
 

@@ -5,7 +5,7 @@
 
 package io.github.redlock.internal.redis;
 
-import io.github.redlock.internal.redis.driver.ConnectionSource;
+import io.github.redlock.internal.redis.driver.Topology;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,19 +19,5 @@ import org.jspecify.annotations.Nullable;
  * {@code null} to wait for the replicas that are in sync
  */
 public record NodeSettings(String name, String address, Topology topology, @Nullable Integer waitForReplicas) {
-
-	/** How the library finds the servers of a node. */
-	public enum Topology {
-
-		/** The configured address leads to the server. */
-		DIRECT,
-
-		SENTINEL, CLUSTER;
-
-		static Topology of(ConnectionSource source) {
-			return (source.cluster() != null) ? CLUSTER : (source.sentinels() != null) ? SENTINEL : DIRECT;
-		}
-
-	}
 
 }

@@ -21,13 +21,14 @@ import io.github.redlock.internal.core.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.core.node.Inspectable;
 import io.github.redlock.internal.core.node.MembershipStore;
 import io.github.redlock.internal.core.node.NotificationSource;
-import io.github.redlock.internal.redis.driver.ClusterConnector;
 import io.github.redlock.internal.redis.driver.DriverConnection;
-import io.github.redlock.internal.redis.driver.NodeConnector;
-import io.github.redlock.internal.redis.driver.SentinelConnector;
+import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.internal.redis.replica.ReplicaRequirement;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.ScriptCall;
+import io.github.redlock.internal.redis.topology.ClusterConnector;
+import io.github.redlock.internal.redis.topology.NodeConnector;
+import io.github.redlock.internal.redis.topology.SentinelConnector;
 import org.jspecify.annotations.Nullable;
 
 /** A node backed by a Redis server, a Sentinel-managed master or a Redis Cluster. */
@@ -67,14 +68,14 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 				settings.waitForReplicas(), replicaTimeout, clock, this.generation::incrementAndGet);
 		Runnable onProgress = () -> this.progressListeners.forEach(Runnable::run);
 		String name = settings.name();
-		if (settings.topology() == NodeSettings.Topology.CLUSTER) {
+		if (settings.topology() == Topology.CLUSTER) {
 			ClusterConnector cluster = new ClusterConnector(connector);
 			this.dispatcher = new ClusterDispatcher(cluster, keys, check, replicas, clock, onProgress);
 			this.subscriptions = cluster::openForSubscription;
 		}
 		else {
 			SentinelConnector sentinel = new SentinelConnector(connector);
-			boolean direct = settings.topology() == NodeSettings.Topology.DIRECT;
+			boolean direct = settings.topology() == Topology.DIRECT;
 			Supplier<DriverConnection> scripts = direct ? connector::openForScripts : sentinel::openForScripts;
 			this.dispatcher = new ServerConnections(name, replicas.apply(name), (required) -> ServerSession.open(name,
 					scripts, check, keys.probeKey(), settings.topology(), required), clock, onProgress::run);

@@ -14,11 +14,11 @@ import java.util.function.Supplier;
 import io.github.redlock.internal.core.concurrent.DaemonThreads;
 import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
-import io.github.redlock.internal.redis.driver.JedisFactorySource;
-import io.github.redlock.internal.redis.driver.LettuceFactorySource;
-import io.github.redlock.internal.redis.driver.NodeConnector;
-import io.github.redlock.internal.redis.driver.OpaqueFactorySource;
+import io.github.redlock.internal.redis.driver.Topology;
+import io.github.redlock.internal.redis.jedis.JedisFactorySource;
+import io.github.redlock.internal.redis.lettuce.LettuceFactorySource;
 import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.topology.NodeConnector;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisConnectionFactory;
@@ -86,7 +86,7 @@ public final class RedisLockNodes implements AutoCloseable {
 	public void add(String name, RedisConnectionFactory connectionFactory, @Nullable Integer waitForReplicas) {
 		ConnectionSource source = sourceOf(connectionFactory);
 		add(new NodeConnector(name, () -> source, this.connectTimeout, this.readTimeout),
-				new NodeSettings(name, name, NodeSettings.Topology.of(source), waitForReplicas), this.check);
+				new NodeSettings(name, name, Topology.of(source), waitForReplicas), this.check);
 	}
 
 	private static ConnectionSource sourceOf(RedisConnectionFactory factory) {

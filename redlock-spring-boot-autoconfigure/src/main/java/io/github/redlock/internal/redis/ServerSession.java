@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.core.node.Vote;
-import io.github.redlock.internal.redis.NodeSettings.Topology;
 import io.github.redlock.internal.redis.driver.DriverConnection;
+import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.replica.ReplicaRequirement;
 import io.github.redlock.internal.redis.script.Invocation;

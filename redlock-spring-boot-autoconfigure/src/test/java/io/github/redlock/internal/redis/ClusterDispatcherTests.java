@@ -17,12 +17,12 @@ import java.util.function.Supplier;
 
 import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.driver.Address;
-import io.github.redlock.internal.redis.driver.ClusterConnector;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.replica.ReplicaRequirement;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.QueryCall;
+import io.github.redlock.internal.redis.topology.ClusterConnector;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -19,7 +19,7 @@ import javax.net.ssl.SSLParameters;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
-import io.github.redlock.internal.redis.NodeSettings.Topology;
+import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.support.RedisSentinel;
 import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.SslOptions;

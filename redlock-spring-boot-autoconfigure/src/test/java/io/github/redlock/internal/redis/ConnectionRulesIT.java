@@ -27,7 +27,7 @@ import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
 import io.github.redlock.internal.redis.ConnectionPath.Settings;
 import io.github.redlock.internal.redis.ConnectionPath.Source;
-import io.github.redlock.internal.redis.NodeSettings.Topology;
+import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.support.RedisReplica;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.SentinelProcess;

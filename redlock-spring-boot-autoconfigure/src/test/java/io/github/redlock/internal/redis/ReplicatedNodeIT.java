@@ -25,6 +25,7 @@ import io.github.redlock.internal.core.node.RequestKind;
 import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.core.quorum.CommandTimeout;
 import io.github.redlock.internal.redis.PipelinedNodeIT.Driver;
+import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.RedisReplica;
@@ -161,8 +162,7 @@ class ReplicatedNodeIT {
 		// The replica never exists, so do not wait for the default timeout.
 		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
 				CommandTimeout.of(null, 1).readTimeout(), Duration.ofMillis(1)));
-		nodes.add(new NodeSettings("node", "node", NodeSettings.Topology.DIRECT, 1),
-				TestConnections.to(this.master.port()));
+		nodes.add(new NodeSettings("node", "node", Topology.DIRECT, 1), TestConnections.to(this.master.port()));
 		LockNode node = nodes.nodes().get(0);
 		LockRequest request = kind.request(1, Duration.ofMinutes(1));
 		for (LockCommand command : List.of(LockCommand.ACQUIRE, LockCommand.EXTEND, LockCommand.REPAIR)) {

@@ -27,6 +27,7 @@ import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.core.node.VoteCallback;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.SpringDataConnection;
+import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.replica.ReplicaRequirement;
 import io.github.redlock.internal.redis.script.Invocation;
@@ -69,10 +70,8 @@ class ServerDispatcherTests {
 		ReplicaRequirement replicas = new ReplicaRequirement("node", waitForReplicas, Duration.ofSeconds(1), () -> 0,
 				() -> {
 				});
-		return new ServerDispatcher("node", replicas,
-				() -> ServerSession.open("node", this::open,
-						new ServerCheck(Duration.ZERO, new ServerIdentities(), false), "probe",
-						NodeSettings.Topology.DIRECT, replicas),
+		return new ServerDispatcher("node", replicas, () -> ServerSession.open("node", this::open,
+				new ServerCheck(Duration.ZERO, new ServerIdentities(), false), "probe", Topology.DIRECT, replicas),
 				this.clock::get, () -> {
 				});
 	}

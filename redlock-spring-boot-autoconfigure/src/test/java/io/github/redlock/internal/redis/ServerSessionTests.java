@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 
 import io.github.redlock.internal.redis.driver.DriverConnection;
+import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.internal.redis.replica.ReplicaRequirement;
 import org.junit.jupiter.api.Test;
 
@@ -29,8 +30,8 @@ class ServerSessionTests {
 		ServerCheck check = new ServerCheck(Duration.ZERO, new ServerIdentities(), false);
 		ReplicaRequirement replicas = new ReplicaRequirement("node", 0, Duration.ZERO, () -> 0, () -> {
 		});
-		assertThatThrownBy(() -> ServerSession.open("node", () -> connection, check, "probe",
-				NodeSettings.Topology.DIRECT, replicas))
+		assertThatThrownBy(
+				() -> ServerSession.open("node", () -> connection, check, "probe", Topology.DIRECT, replicas))
 			.hasRootCauseInstanceOf(TimeoutException.class);
 		verify(connection).close();
 	}

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 
 import io.github.redlock.internal.core.concurrent.TimeSource;
 import io.github.redlock.internal.redis.driver.SpringDataConnection;
+import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.replica.ReplicaRequirement;
 import io.github.redlock.internal.redis.script.Invocation;
@@ -44,7 +45,7 @@ public final class SessionLockNode extends ScriptLockNode {
 
 	private final TimeSource time;
 
-	private final NodeSettings.Topology topology;
+	private final Topology topology;
 
 	private final Supplier<Connection> opener;
 
@@ -64,7 +65,7 @@ public final class SessionLockNode extends ScriptLockNode {
 
 	private boolean closed;
 
-	public SessionLockNode(TimeSource time, NodeSettings.Topology topology, Supplier<Connection> opener) {
+	public SessionLockNode(TimeSource time, Topology topology, Supplier<Connection> opener) {
 		super("node", new LockKeys(""));
 		this.time = time;
 		this.topology = topology;

@@ -18,8 +18,9 @@ import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.internal.core.quorum.CommandTimeout;
 import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
-import io.github.redlock.internal.redis.driver.JedisFactorySource;
-import io.github.redlock.internal.redis.driver.LettuceFactorySource;
+import io.github.redlock.internal.redis.driver.Topology;
+import io.github.redlock.internal.redis.jedis.JedisFactorySource;
+import io.github.redlock.internal.redis.lettuce.LettuceFactorySource;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
@@ -81,7 +82,7 @@ final class RedlockContender implements Contender {
 		RedisLockNodes nodes = noNodes(PREFIX, ports.size());
 		for (int port : ports) {
 			String name = Nodes.HOST + ":" + port;
-			nodes.add(new NodeSettings(name, name, NodeSettings.Topology.DIRECT, null), () -> {
+			nodes.add(new NodeSettings(name, name, Topology.DIRECT, null), () -> {
 				JedisConnectionFactory factory = new JedisConnectionFactory(
 						new RedisStandaloneConfiguration(Nodes.HOST, port), client);
 				factory.setUseUnifiedJedis(false);
@@ -97,7 +98,7 @@ final class RedlockContender implements Contender {
 		RedisClusterConfiguration servers = new RedisClusterConfiguration(
 				ports.stream().map((port) -> Nodes.HOST + ":" + port).toList());
 		RedisLockNodes nodes = noNodes(keyPrefix, 1);
-		nodes.add(new NodeSettings("cluster", "cluster", NodeSettings.Topology.CLUSTER, null),
+		nodes.add(new NodeSettings("cluster", "cluster", Topology.CLUSTER, null),
 				() -> lettuce ? LettuceFactorySource.dedicated(new LettuceConnectionFactory(servers))
 						: JedisFactorySource.dedicated(new JedisConnectionFactory(servers)));
 		return nodes;
@@ -108,7 +109,7 @@ final class RedlockContender implements Contender {
 		RedisSentinelConfiguration servers = new RedisSentinelConfiguration().master(Nodes.MASTER);
 		ports.forEach((port) -> servers.sentinel(Nodes.HOST, port));
 		RedisLockNodes nodes = noNodes(PREFIX, 1);
-		nodes.add(new NodeSettings("sentinel", "sentinel", NodeSettings.Topology.SENTINEL, null),
+		nodes.add(new NodeSettings("sentinel", "sentinel", Topology.SENTINEL, null),
 				() -> JedisFactorySource.dedicated(new JedisConnectionFactory(servers)));
 		return nodes;
 	}

@@ -14,7 +14,7 @@ import org.springframework.data.redis.connection.RedisNode;
 /** The address of a Sentinel, of its master, or of a server in a Redis Cluster. */
 public record Address(String host, int port) {
 
-	static Address of(RedisNode configured) {
+	public static Address of(RedisNode configured) {
 		return new Address(Objects.requireNonNull(configured.getHost()), Objects.requireNonNull(configured.getPort()));
 	}
 
@@ -22,7 +22,7 @@ public record Address(String host, int port) {
 	 * Return whether another address leads to the same server. One Sentinel can know a
 	 * server by its host name, and another one by its IP address. This method may block.
 	 */
-	boolean isSameServer(Address other) {
+	public boolean isSameServer(Address other) {
 		try {
 			return equals(other) || (this.port == other.port
 					&& InetAddress.getByName(this.host).equals(InetAddress.getByName(other.host)));

@@ -16,32 +16,29 @@ import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 /** The driver and the settings with which connections to a node are opened. */
 public abstract class ConnectionSource {
 
-	ConnectionSource() {
-	}
-
 	/** Return the Sentinel settings, if this source is for such a node. */
 	public abstract @Nullable RedisSentinelConfiguration sentinels();
 
 	/** Return the Redis Cluster settings, if this source is for such a node. */
 	public abstract @Nullable RedisClusterConfiguration cluster();
 
-	abstract boolean usesTls();
+	public abstract boolean usesTls();
 
 	/**
 	 * Open a connection. Closing that connection also {@linkplain #release() releases}
 	 * this source.
 	 */
-	abstract DriverConnection open(String node, Purpose purpose, Duration readTimeout);
+	public abstract DriverConnection open(String node, Purpose purpose, Duration readTimeout);
 
 	/**
 	 * Return a source for one server of a Sentinel or cluster node.
 	 * @param name the name to verify in the server's certificate, if its address has none
 	 */
-	abstract ConnectionSource forServer(RedisStandaloneConfiguration server, @Nullable ServerName name, Purpose purpose,
-			Duration connectTimeout);
+	public abstract ConnectionSource forServer(RedisStandaloneConfiguration server, @Nullable ServerName name,
+			Purpose purpose, Duration connectTimeout);
 
 	/** Free the resources of this source. This method does not throw. */
-	void release() {
+	public void release() {
 	}
 
 }

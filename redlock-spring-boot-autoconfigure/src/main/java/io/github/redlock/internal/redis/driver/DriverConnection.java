@@ -31,7 +31,7 @@ public abstract class DriverConnection implements AutoCloseable {
 
 	private volatile @Nullable Watcher watcher;
 
-	DriverConnection(Runnable disconnect, Runnable onClose) {
+	protected DriverConnection(Runnable disconnect, Runnable onClose) {
 		this.disconnect = disconnect;
 		this.onClose = onClose;
 	}
@@ -59,7 +59,7 @@ public abstract class DriverConnection implements AutoCloseable {
 	public abstract Object info();
 
 	/** Run a command whose reply consists of nested lists, and wait for the reply. */
-	abstract @Nullable Object query(String command, String... arguments);
+	public abstract @Nullable Object query(String command, String... arguments);
 
 	public boolean isCluster() {
 		return false;
@@ -103,7 +103,7 @@ public abstract class DriverConnection implements AutoCloseable {
 	 * connection has at most one watcher, which the code that has looked up its server
 	 * sets before the first batch.
 	 */
-	void watchWith(Watcher watcher) {
+	public void watchWith(Watcher watcher) {
 		this.watcher = watcher;
 	}
 
@@ -140,7 +140,7 @@ public abstract class DriverConnection implements AutoCloseable {
 
 	/** Detects that a connection may lead to the wrong server, as after a failover. */
 	@FunctionalInterface
-	interface Watcher {
+	public interface Watcher {
 
 		/** Return whether the server must be looked up or checked again. */
 		boolean isOutdated();

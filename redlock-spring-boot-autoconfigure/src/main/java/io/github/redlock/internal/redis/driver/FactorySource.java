@@ -44,7 +44,7 @@ public abstract class FactorySource<F extends RedisConnectionFactory> extends Co
 	}
 
 	@Override
-	DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
+	public DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
 		RedisConnection connection = this.factory.getConnection();
 		return unwrap(connection, node, purpose, readTimeout)
 			.orElseGet(() -> new SpringDataConnection(connection, this::release));
@@ -59,7 +59,7 @@ public abstract class FactorySource<F extends RedisConnectionFactory> extends Co
 			Duration readTimeout);
 
 	@Override
-	void release() {
+	public void release() {
 		if (this.dedicated && this.factory instanceof DisposableBean disposable) {
 			try {
 				disposable.destroy();

@@ -6,7 +6,7 @@
 package io.github.redlock.internal.redis.driver;
 
 /** What a connection is used for. */
-enum Purpose {
+public enum Purpose {
 
 	SCRIPTS, SUBSCRIPTION,
 

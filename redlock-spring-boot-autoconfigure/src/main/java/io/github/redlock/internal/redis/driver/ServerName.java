@@ -23,7 +23,7 @@ import org.springframework.beans.BeanUtils;
  * certificate for either that name or the IP address. A server with a certificate for a
  * configured name is already trusted to announce any address, so this trusts no one else.
  */
-record ServerName(SNIHostName name) {
+public record ServerName(SNIHostName name) {
 
 	private static final Pattern IP_ADDRESS = Pattern.compile("[\\d.]+|.*:.*");
 
@@ -31,7 +31,7 @@ record ServerName(SNIHostName name) {
 	 * Return the first candidate that is a host name, or nothing if the address has its
 	 * own name.
 	 */
-	static Optional<ServerName> of(Address address, Stream<String> candidates) {
+	public static Optional<ServerName> of(Address address, Stream<String> candidates) {
 		return isIpAddress(address.host()) ? candidates.flatMap(ServerName::parse).findFirst() : Optional.empty();
 	}
 
@@ -53,7 +53,7 @@ record ServerName(SNIHostName name) {
 	 * Return parameters with this name, unless the application has chosen one. The given
 	 * parameters are copied, because other connections may share them.
 	 */
-	SSLParameters addTo(SSLParameters original) {
+	public SSLParameters addTo(SSLParameters original) {
 		if (original.getServerNames() != null) {
 			return original;
 		}

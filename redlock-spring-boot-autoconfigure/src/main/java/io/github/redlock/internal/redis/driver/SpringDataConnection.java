@@ -23,13 +23,13 @@ import org.springframework.data.redis.connection.RedisConnection;
 /** A connection of any Spring Data Redis driver, which sends one script at a time. */
 public class SpringDataConnection extends DriverConnection {
 
-	final RedisConnection connection;
+	private final RedisConnection connection;
 
 	public SpringDataConnection(RedisConnection connection, Runnable onClose) {
 		this(connection, connection::close, onClose);
 	}
 
-	SpringDataConnection(RedisConnection connection, Runnable disconnect, Runnable onClose) {
+	public SpringDataConnection(RedisConnection connection, Runnable disconnect, Runnable onClose) {
 		super(disconnect, onClose);
 		this.connection = connection;
 	}
@@ -72,7 +72,7 @@ public class SpringDataConnection extends DriverConnection {
 	}
 
 	@Override
-	@Nullable Object query(String command, String... arguments) {
+	public @Nullable Object query(String command, String... arguments) {
 		return this.connection.execute(command, LockKeys.bytes(List.of(arguments)));
 	}
 

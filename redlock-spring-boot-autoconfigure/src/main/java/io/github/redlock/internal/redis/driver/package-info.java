@@ -4,7 +4,8 @@
  */
 
 /**
- * Connections that use Jedis, Lettuce or another Spring Data Redis driver.
+ * What the library needs from a Redis driver, and the settings that it passes to one. The
+ * packages {@code jedis} and {@code lettuce} implement these types.
  */
 @NullMarked
 package io.github.redlock.internal.redis.driver;

@@ -1,0 +1,64 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.redis.driver;
+
+import java.time.Duration;
+import java.util.Objects;
+
+import io.github.redlock.RedlockConfigurationException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.ClassUtils;
+
+/** Creates connection sources with one Redis client library. Thread-safe. */
+public interface NodeDriver {
+
+	/** The name of a class whose presence indicates that Jedis is on the classpath. */
+	String JEDIS = "redis.clients.jedis.Connection";
+
+	/** The name of a class that Jedis 6.0 has added. */
+	String JEDIS_6 = "redis.clients.jedis.SslOptions";
+
+	/**
+	 * Create a source without contacting the servers.
+	 */
+	ConnectionSource create(NodeConnection node, Duration connectTimeout);
+
+	/** Release the resources that the sources share. */
+	default void close() {
+	}
+
+	/**
+	 * Return whether to use Jedis instead of Lettuce.
+	 * @param property the name of the node list in messages
+	 * @param jedis whether Jedis or Lettuce was requested, or {@code null} to prefer
+	 * Jedis
+	 * @throws RedlockConfigurationException if the library is missing or too old
+	 */
+	static boolean useJedis(String property, @Nullable Boolean jedis) {
+		boolean hasJedis = ClassUtils.isPresent(JEDIS, null);
+		boolean hasLettuce = ClassUtils.isPresent("io.lettuce.core.RedisClient", null);
+		boolean useJedis = Objects.requireNonNullElse(jedis, hasJedis || !hasLettuce);
+		if (useJedis && !hasJedis) {
+			throw new RedlockConfigurationException(property + " is set, but Jedis is not on the classpath.",
+					"Add io.github.redlock:redlock-spring-boot-starter or redis.clients:jedis."
+							+ " If your Maven POM declares Jedis with the test scope, remove that scope, because it also applies to the starter's Jedis.");
+		}
+		if (useJedis && !ClassUtils.isPresent(JEDIS_6, null)) {
+			throw new RedlockConfigurationException(
+					property + " requires Jedis 6.0 or later, but an older version is on the classpath.",
+					"Upgrade redis.clients:jedis, or remove the setting that pins its version, such as jedis.version."
+							+ " To keep that version, add io.lettuce:lettuce-core and set redlock.client-type=lettuce"
+							+ " or, with Redlock.builder(), pass a connection factory for each node.");
+		}
+		if (!useJedis && !hasLettuce) {
+			throw new RedlockConfigurationException(property + " is set, but Lettuce is not on the classpath.",
+					"Add io.lettuce:lettuce-core, or remove redlock.client-type.");
+		}
+		return useJedis;
+	}
+
+}

@@ -1,0 +1,165 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.redis.jedis;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocketFactory;
+
+import io.github.redlock.internal.redis.driver.ConnectionSource;
+import io.github.redlock.internal.redis.driver.DriverConnection;
+import io.github.redlock.internal.redis.driver.Purpose;
+import io.github.redlock.internal.redis.driver.ServerName;
+import io.github.redlock.internal.redis.script.NodeErrors;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.ClientSetInfoConfig;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.JedisClientConfig;
+
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisConfiguration;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.util.StringUtils;
+
+/**
+ * Opens plain Jedis sockets. Unlike Spring Data's Jedis factory, this needs neither
+ * commons-pool2 nor a JSON library, so the starter can leave those out.
+ */
+final class JedisSocketSource extends ConnectionSource {
+
+	private final RedisConfiguration servers;
+
+	private final @Nullable SslBundle sslBundle;
+
+	private final @Nullable ServerName name;
+
+	private final Duration connectTimeout;
+
+	private final Consumer<DefaultJedisClientConfig.Builder> customizer;
+
+	/**
+	 * Create a source.
+	 * @param connectTimeout the timeout for opening a socket, and for the handshake
+	 * @param customizer receives the settings of each connection
+	 */
+	JedisSocketSource(RedisConfiguration servers, @Nullable SslBundle sslBundle, Duration connectTimeout,
+			Consumer<DefaultJedisClientConfig.Builder> customizer) {
+		this(servers, sslBundle, null, connectTimeout, customizer);
+	}
+
+	private JedisSocketSource(RedisConfiguration servers, @Nullable SslBundle sslBundle, @Nullable ServerName name,
+			Duration connectTimeout, Consumer<DefaultJedisClientConfig.Builder> customizer) {
+		this.servers = servers;
+		this.sslBundle = sslBundle;
+		this.name = name;
+		this.connectTimeout = connectTimeout;
+		this.customizer = customizer;
+	}
+
+	@Override
+	public @Nullable RedisSentinelConfiguration sentinels() {
+		return (this.servers instanceof RedisSentinelConfiguration sentinels) ? sentinels : null;
+	}
+
+	@Override
+	public @Nullable RedisClusterConfiguration cluster() {
+		return (this.servers instanceof RedisClusterConfiguration cluster) ? cluster : null;
+	}
+
+	@Override
+	public boolean usesTls() {
+		return this.sslBundle != null;
+	}
+
+	@Override
+	public DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
+		RedisStandaloneConfiguration server = (RedisStandaloneConfiguration) this.servers;
+		DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder()
+			.from(new Transport(this.sslBundle, this.name))
+			.credentialsProvider(null)
+			.user(StringUtils.hasText(server.getUsername()) ? server.getUsername() : null)
+			.password(server.getPassword().map(String::new).orElse(null))
+			.database(server.getDatabase())
+			.clientSetInfoConfig(ClientSetInfoConfig.DISABLED)
+			.timeoutMillis(Math.toIntExact(this.connectTimeout.toMillis()));
+		this.customizer.accept(config);
+		Jedis jedis = connect(new HostAndPort(server.getHostName(), server.getPort()), config.build());
+		JedisDriverConnection connection = new JedisDriverConnection(node, jedis, jedis::close, this::release);
+		if (purpose == Purpose.SCRIPTS) {
+			connection.setReadTimeout(readTimeout);
+		}
+		return connection;
+	}
+
+	/**
+	 * Connect, and name the connection. Jedis ignores the replies to its own
+	 * {@code CLIENT} commands, which would hide why a server refuses the connection.
+	 */
+	private static Jedis connect(HostAndPort address, JedisClientConfig config) {
+		Jedis jedis = new Jedis(address, config);
+		try {
+			jedis.clientSetname(Objects.requireNonNullElse(config.getClientName(), "redlock"));
+		}
+		catch (RuntimeException ex) {
+			if (!NodeErrors.mayBeUnsupported(ex)) {
+				jedis.close();
+				throw ex;
+			}
+		}
+		return jedis;
+	}
+
+	@Override
+	public ConnectionSource forServer(RedisStandaloneConfiguration server, @Nullable ServerName name, Purpose purpose,
+			Duration connectTimeout) {
+		return new JedisSocketSource(server, this.sslBundle, name, connectTimeout, this.customizer);
+	}
+
+	/**
+	 * The settings for which no builder method suits all Jedis versions. Jedis 8 has
+	 * deprecated socket factories, but its replacement cannot use an SSL bundle.
+	 */
+	private record Transport(@Nullable SslBundle bundle, @Nullable ServerName name) implements JedisClientConfig {
+
+		@Override
+		public boolean isAutoNegotiateProtocol() {
+			return false;
+		}
+
+		@Override
+		public boolean isSsl() {
+			return this.bundle != null;
+		}
+
+		@Override
+		@Deprecated
+		public @Nullable SSLSocketFactory getSslSocketFactory() {
+			return (this.bundle != null) ? this.bundle.createSslContext().getSocketFactory() : null;
+		}
+
+		@Override
+		@Deprecated
+		public @Nullable SSLParameters getSslParameters() {
+			if (this.bundle == null) {
+				return null;
+			}
+			SSLParameters parameters = new SSLParameters(this.bundle.getOptions().getCiphers(),
+					this.bundle.getOptions().getEnabledProtocols());
+			// Some Jedis versions do not verify the host name by default.
+			parameters.setEndpointIdentificationAlgorithm("HTTPS");
+			return (this.name != null) ? this.name.addTo(parameters) : parameters;
+		}
+
+	}
+
+}

@@ -1,0 +1,64 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.redis.jedis;
+
+import java.net.SocketTimeoutException;
+import java.util.List;
+import java.util.function.Supplier;
+
+import io.github.redlock.internal.redis.driver.DriverConnection;
+import io.github.redlock.internal.redis.script.ConnectionFailure;
+import io.github.redlock.internal.redis.script.Invocation;
+import io.github.redlock.internal.redis.script.LockScript;
+import io.github.redlock.internal.redis.script.QueryCall;
+import org.junit.jupiter.api.Test;
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisConnectionException;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
+
+/** Tests for {@link JedisDriverConnection}. */
+class JedisDriverConnectionTests {
+
+	private final Connection socket = mock();
+
+	@Test
+	void timeoutAtItsDeadlineIsBlamedOnTheServer() {
+		given(this.socket.getSoTimeout()).willReturn(60_000);
+		assertThat(readTimesOut()).matches(ConnectionFailure::isTimeout);
+	}
+
+	@Test
+	void timeoutLongAfterItsDeadlineIsBlamedOnPause() {
+		// A negative timeout puts the deadline in the past, as a pause does.
+		given(this.socket.getSoTimeout()).willReturn(-1000);
+		assertThat(readTimesOut()).hasMessageContaining("paused").doesNotMatch(ConnectionFailure::isTimeout);
+	}
+
+	@Test
+	void sendsNothingOnBrokenSocket() {
+		given(this.socket.isBroken()).willReturn(true);
+		assertThat(catchThrowable(this::sendPing)).isInstanceOf(ConnectionFailure.class);
+	}
+
+	private Throwable readTimesOut() {
+		given(this.socket.getUnflushedObject()).willThrow(new JedisConnectionException(new SocketTimeoutException()));
+		return catchThrowable(sendPing()::get);
+	}
+
+	private Supplier<List<?>> sendPing() {
+		Jedis jedis = mock();
+		given(jedis.getConnection()).willReturn(this.socket);
+		DriverConnection connection = new JedisDriverConnection("node", jedis, jedis::close, jedis::close);
+		Invocation ping = Invocation.withSource(new QueryCall(LockScript.PING, List.of()));
+		return connection.send(List.of(ping), null);
+	}
+
+}
