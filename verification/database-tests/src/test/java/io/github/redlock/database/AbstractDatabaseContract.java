@@ -41,7 +41,7 @@ import static org.awaitility.Awaitility.await;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
-abstract class AbstractDatabaseContract {
+abstract class AbstractDatabaseContract implements OnDatabase {
 
 	static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -70,8 +70,6 @@ abstract class AbstractDatabaseContract {
 	ConfigurableApplicationContext context;
 
 	Redlock redlock;
-
-	abstract DatabaseServer startDatabase();
 
 	abstract SpringApplicationBuilder application();
 

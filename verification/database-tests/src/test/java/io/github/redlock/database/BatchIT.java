@@ -10,7 +10,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
-import io.github.redlock.support.DatabaseServer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -199,22 +198,12 @@ class BatchIT {
 	}
 
 	@Nested
-	class H2 extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.h2();
-		}
+	class H2 extends Contract implements OnDatabase.H2 {
 
 	}
 
 	@Nested
-	class PostgreSql extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.postgresql();
-		}
+	class PostgreSql extends Contract implements OnDatabase.PostgreSql {
 
 	}
 

@@ -16,7 +16,6 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.Redlock;
 import io.github.redlock.database.JpaIT.Item;
-import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.LogCapture;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -324,34 +323,19 @@ class DataAccessIT {
 
 	@Nested
 	@Tag("long")
-	class PostgreSql extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.postgresql();
-		}
+	class PostgreSql extends Contract implements OnDatabase.PostgreSql {
 
 	}
 
 	@Nested
 	@Tag("long")
-	class MariaDb extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.mariadb();
-		}
+	class MariaDb extends Contract implements OnDatabase.MariaDb {
 
 	}
 
 	@Nested
 	@Tag("long")
-	class MySql extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.mysql();
-		}
+	class MySql extends Contract implements OnDatabase.MySql {
 
 	}
 

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
-import io.github.redlock.support.DatabaseServer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -108,35 +107,20 @@ class DocumentedLimitsIT {
 	}
 
 	@Nested
-	class H2 extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.h2();
-		}
+	class H2 extends Contract implements OnDatabase.H2 {
 
 	}
 
 	/** The test server has no system tables, so it cannot store a procedure. */
 	@Nested
 	@Tag("long")
-	class MariaDb extends InnoDbContract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.mariadb();
-		}
+	class MariaDb extends InnoDbContract implements OnDatabase.MariaDb {
 
 	}
 
 	@Nested
 	@Tag("long")
-	class MySql extends InnoDbContract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.mysql();
-		}
+	class MySql extends InnoDbContract implements OnDatabase.MySql {
 
 		@BeforeAll
 		void createProcedures() {

@@ -17,7 +17,6 @@ import javax.sql.DataSource;
 import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
-import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -265,45 +264,25 @@ class FencedPropagationIT {
 	}
 
 	@Nested
-	class H2 extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.h2();
-		}
+	class H2 extends Contract implements OnDatabase.H2 {
 
 	}
 
 	@Nested
 	@Tag("long")
-	class PostgreSql extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.postgresql();
-		}
+	class PostgreSql extends Contract implements OnDatabase.PostgreSql {
 
 	}
 
 	@Nested
 	@Tag("long")
-	class MariaDb extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.mariadb();
-		}
+	class MariaDb extends Contract implements OnDatabase.MariaDb {
 
 	}
 
 	@Nested
 	@Tag("long")
-	class MySql extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.mysql();
-		}
+	class MySql extends Contract implements OnDatabase.MySql {
 
 	}
 

@@ -130,34 +130,19 @@ class JtaIT {
 
 	@Nested
 	@Tag("long")
-	class PostgreSql extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.postgresql();
-		}
+	class PostgreSql extends Contract implements OnDatabase.PostgreSql {
 
 	}
 
 	@Nested
 	@Tag("long")
-	class MariaDb extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.mariadb();
-		}
+	class MariaDb extends Contract implements OnDatabase.MariaDb {
 
 	}
 
 	@Nested
 	@Tag("long")
-	class MySql extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.mysql();
-		}
+	class MySql extends Contract implements OnDatabase.MySql {
 
 	}
 

@@ -172,42 +172,22 @@ class RoutingIT {
 	}
 
 	@Nested
-	class H2 extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.h2();
-		}
+	class H2 extends Contract implements OnDatabase.H2 {
 
 	}
 
 	@Nested
-	class PostgreSql extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.postgresql();
-		}
+	class PostgreSql extends Contract implements OnDatabase.PostgreSql {
 
 	}
 
 	@Nested
-	class MariaDb extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.mariadb();
-		}
+	class MariaDb extends Contract implements OnDatabase.MariaDb {
 
 	}
 
 	@Nested
-	class MySql extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.mysql();
-		}
+	class MySql extends Contract implements OnDatabase.MySql {
 
 	}
 

@@ -16,7 +16,6 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
-import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.LogCapture;
 import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.CascadeType;
@@ -732,12 +731,7 @@ class StaleEntityIT {
 
 	@Nested
 	@Tag("long")
-	class PostgreSql extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.postgresql();
-		}
+	class PostgreSql extends Contract implements OnDatabase.PostgreSql {
 
 		@Override
 		String[] trigger() {
@@ -750,12 +744,7 @@ class StaleEntityIT {
 
 	@Nested
 	@Tag("long")
-	class MariaDb extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.mariadb();
-		}
+	class MariaDb extends Contract implements OnDatabase.MariaDb {
 
 		@Override
 		String[] trigger() {
@@ -766,12 +755,7 @@ class StaleEntityIT {
 
 	@Nested
 	@Tag("long")
-	class MySql extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.mysql();
-		}
+	class MySql extends Contract implements OnDatabase.MySql {
 
 		@Override
 		String[] trigger() {

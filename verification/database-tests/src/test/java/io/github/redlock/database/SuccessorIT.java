@@ -10,7 +10,6 @@ import java.util.function.Consumer;
 
 import io.github.redlock.LockLostException;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.support.DatabaseServer;
 import org.aspectj.lang.JoinPoint;
 import org.aspectj.lang.annotation.AfterReturning;
 import org.aspectj.lang.annotation.Aspect;
@@ -146,34 +145,19 @@ class SuccessorIT {
 	}
 
 	@Nested
-	class H2 extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.h2();
-		}
+	class H2 extends Contract implements OnDatabase.H2 {
 
 	}
 
 	@Nested
 	@Tag("long")
-	class PostgreSql extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.postgresql();
-		}
+	class PostgreSql extends Contract implements OnDatabase.PostgreSql {
 
 	}
 
 	@Nested
 	@Tag("long")
-	class MySql extends Contract {
-
-		@Override
-		DatabaseServer startDatabase() {
-			return DatabaseServer.mysql();
-		}
+	class MySql extends Contract implements OnDatabase.MySql {
 
 	}
 
