@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Builds and signs the release artifacts, and packs them into target/redlock-bundle.zip for Maven Central.
+# Writes this version's section of the changelog to target/release-notes.md.
 # Uses the default GPG key, whose passphrase is read from MAVEN_GPG_PASSPHRASE.
 #
 # Usage:
@@ -17,9 +18,13 @@ fail() {
 	fail "The group and the URLs in pom.xml are placeholders, which cannot be published. Run scripts/set-namespace.sh."
 version=$(./mvnw -q help:evaluate -Dexpression=project.version -DforceStdout)
 [[ $1 == "v$version" ]] || fail "The tag '$1' does not match the version $version. Use the tag v$version."
-grep -qF "## $version (" CHANGELOG.md || fail "CHANGELOG.md has no section for $version. Add '## $version (<date>)'."
+notes=$(awk -v heading="## $version (" '/^## / { current = (index($0, heading) == 1); next } current' CHANGELOG.md)
+[[ $notes == *[![:space:]]* ]] || fail "CHANGELOG.md has no notes for $version. Add them under '## $version (<date>)'."
+repository=$(./mvnw -q help:evaluate -Dexpression=project.url -DforceStdout)
 
 rm -rf target/staging
 ./mvnw -ntp deploy -Prelease,sign,style-checks -Dmaven.test.skip -pl redlock-spring-boot-starter -am
 find target/staging -name 'maven-metadata.xml*' -delete
 jar --create --no-manifest --file target/redlock-bundle.zip -C target/staging .
+# The notes appear outside the source tree, so their links must name the repository and the tag.
+sed -E "s|]\(([^:)#][^:)]*)\)|]($repository/blob/$1/\1)|g" <<< "$notes" > target/release-notes.md

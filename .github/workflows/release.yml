@@ -33,6 +33,6 @@ jobs:
         env:
           MAVEN_GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
       - name: Create a draft release
-        run: gh release create "$GITHUB_REF_NAME" target/redlock-bundle.zip --draft --verify-tag --notes-file CHANGELOG.md
+        run: gh release create "$GITHUB_REF_NAME" target/redlock-bundle.zip --draft --verify-tag --notes-file target/release-notes.md
         env:
           GH_TOKEN: ${{ github.token }}
