@@ -41,7 +41,8 @@ import static org.mockito.Mockito.times;
 
 /** Runs the examples of the scheduled task guide. */
 @SpringJUnitConfig({ AopAutoConfiguration.class, ScheduledTaskGuideTests.Tasks.class,
-		ScheduledTaskGuideTests.Inventory.class, ScheduledTaskGuideTests.IndexJobs.class })
+		ScheduledTaskGuideTests.Inventory.class, ScheduledTaskGuideTests.IndexJobs.class,
+		ScheduledTaskGuideTests.ConfigurableJob.class })
 @AutoConfigureRedlock
 class ScheduledTaskGuideTests {
 
@@ -66,6 +67,13 @@ class ScheduledTaskGuideTests {
 		locks.free("inventory-sync");
 		this.tasks.synchronizeInventory();
 		then(this.work).should(times(2)).fetchStock();
+	}
+
+	@Test
+	void holdTimeCanBePlaceholder(@Autowired ConfigurableJob job) {
+		job.synchronizeInventory();
+		job.synchronizeInventory();
+		then(this.work).should().fetchStock();
 	}
 
 	@Test
@@ -155,6 +163,22 @@ class ScheduledTaskGuideTests {
 		@Retryable(maxRetries = 2, delay = 100)
 		public void synchronize() {
 			this.warehouse.fetchStock();
+		}
+
+	}
+
+	static class ConfigurableJob {
+
+		private final Inventory inventory;
+
+		ConfigurableJob(Inventory inventory) {
+			this.inventory = inventory;
+		}
+
+		@Scheduled(fixedRateString = "${inventory.interval:5m}")
+		@ScheduledLock(name = "inventory-sync", holdAtLeast = "${inventory.hold:285s}")
+		public void synchronizeInventory() {
+			this.inventory.synchronize();
 		}
 
 	}
