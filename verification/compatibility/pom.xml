@@ -220,6 +220,7 @@
 									<includes>
 										<include>**/redis/*NodeIT.java</include>
 										<include>**/redis/ConnectionRulesIT.java</include>
+										<include>**/redis/SingleDriverIT.java</include>
 										<include>**/lettuce/DedicatedLettuceFactoryIT.java</include>
 										<include>**/integration/NodeTopologyIT.java</include>
 									</includes>
