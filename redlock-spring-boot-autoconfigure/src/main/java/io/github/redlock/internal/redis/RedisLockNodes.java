@@ -14,6 +14,10 @@ import java.util.function.Supplier;
 import io.github.redlock.internal.core.concurrent.DaemonThreads;
 import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
+import io.github.redlock.internal.redis.driver.DriverConnection;
+import io.github.redlock.internal.redis.driver.FactorySource;
+import io.github.redlock.internal.redis.driver.FactorySource.Unwrapper;
+import io.github.redlock.internal.redis.driver.Purpose;
 import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.internal.redis.jedis.JedisFactorySource;
 import io.github.redlock.internal.redis.lettuce.LettuceFactorySource;
@@ -21,6 +25,7 @@ import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.topology.NodeConnector;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
@@ -90,13 +95,24 @@ public final class RedisLockNodes implements AutoCloseable {
 	}
 
 	private static ConnectionSource sourceOf(RedisConnectionFactory factory) {
+		Unwrapper unwrapper = RedisLockNodes::unwrapAnyDriver;
 		if (factory instanceof LettuceConnectionFactory lettuce) {
-			return LettuceFactorySource.shared(lettuce);
+			return LettuceFactorySource.shared(lettuce, unwrapper);
 		}
 		if (factory instanceof JedisConnectionFactory jedis) {
-			return JedisFactorySource.shared(jedis);
+			return JedisFactorySource.shared(jedis, unwrapper);
 		}
-		return new OpaqueFactorySource(factory);
+		return new OpaqueFactorySource(factory, unwrapper);
+	}
+
+	/**
+	 * Detect the driver for each connection, because a wrapper or a subclass of a factory
+	 * can return the connections of any driver.
+	 */
+	private static Optional<DriverConnection> unwrapAnyDriver(FactorySource<?> source, RedisConnection connection,
+			String node, Purpose purpose, Duration readTimeout) {
+		return LettuceFactorySource.unwrap(source, connection, node, purpose, readTimeout)
+			.or(() -> JedisFactorySource.unwrap(source, connection, node, purpose, readTimeout));
 	}
 
 	/**

@@ -219,6 +219,26 @@ class SharedFactoryNodeIT {
 	}
 
 	@Test
+	void waitsForReplicasIfSubclassReturnsConnectionsOfOtherDriver() {
+		JedisConnectionFactory jedis = new JedisConnectionFactory(plaintext());
+		jedis.afterPropertiesSet();
+		this.opened.add(jedis::destroy);
+		LettuceConnectionFactory factory = new LettuceConnectionFactory(plaintext()) {
+
+			@Override
+			public RedisConnection getConnection() {
+				return jedis.getConnection();
+			}
+
+		};
+		this.opened.add(this.server.connect()).configSet("repl-diskless-sync-delay", "0");
+		RedisServer replica = this.opened.add(new RedisServer("--replicaof", HOST, String.valueOf(this.server.port())));
+		Redlock redlock = this.opened.add(Redlock.builder().node("node", factory).waitForReplicas(1).build());
+		redlock.run("a", WAITING,
+				(lock) -> assertThat(this.opened.add(replica.connect()).get("redlock:a")).isEqualTo(lock.value()));
+	}
+
+	@Test
 	void followsDelegatingFactoryToItsNextServer() {
 		JedisCustomizers.assumeRedisClient();
 		JedisConnectionFactory first = new JedisConnectionFactory(

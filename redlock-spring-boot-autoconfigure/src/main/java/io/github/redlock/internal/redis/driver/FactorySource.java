@@ -30,9 +30,12 @@ public abstract class FactorySource<F extends RedisConnectionFactory> extends Co
 
 	private final boolean dedicated;
 
-	protected FactorySource(F factory, boolean dedicated) {
+	private final Unwrapper unwrapper;
+
+	protected FactorySource(F factory, boolean dedicated, Unwrapper unwrapper) {
 		this.factory = factory;
 		this.dedicated = dedicated;
+		this.unwrapper = unwrapper;
 	}
 
 	public F factory() {
@@ -46,17 +49,9 @@ public abstract class FactorySource<F extends RedisConnectionFactory> extends Co
 	@Override
 	public DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
 		RedisConnection connection = this.factory.getConnection();
-		return unwrap(connection, node, purpose, readTimeout)
+		return this.unwrapper.unwrap(this, connection, node, purpose, readTimeout)
 			.orElseGet(() -> new SpringDataConnection(connection, this::release));
 	}
-
-	/**
-	 * Return a connection that uses the driver behind the given connection, or nothing if
-	 * that driver is hidden or unknown. Only the driver's own API can pipeline scripts
-	 * and wait for replicas.
-	 */
-	protected abstract Optional<DriverConnection> unwrap(RedisConnection connection, String node, Purpose purpose,
-			Duration readTimeout);
 
 	@Override
 	public void release() {
@@ -68,6 +63,19 @@ public abstract class FactorySource<F extends RedisConnectionFactory> extends Co
 				logger.debug("Failed to destroy a connection factory", ex);
 			}
 		}
+	}
+
+	/**
+	 * Finds the driver behind a Spring Data Redis connection. Only the driver's own API
+	 * can pipeline scripts and wait for replicas.
+	 */
+	@FunctionalInterface
+	public interface Unwrapper {
+
+		/** Return the driver's connection, unless the driver is hidden or unknown. */
+		Optional<DriverConnection> unwrap(FactorySource<?> source, RedisConnection connection, String node,
+				Purpose purpose, Duration readTimeout);
+
 	}
 
 }

@@ -27,7 +27,7 @@ import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
 /**
  * Opens connections with a Jedis factory. This class must load without Jedis, because
- * {@link #unwrapJedis} receives the connections of any driver.
+ * {@link #unwrap} receives the connections of any driver.
  */
 public final class JedisFactorySource extends FactorySource<JedisConnectionFactory> {
 
@@ -36,19 +36,19 @@ public final class JedisFactorySource extends FactorySource<JedisConnectionFacto
 	@GuardedBy("this")
 	private @Nullable RedisClientSockets sockets;
 
-	private JedisFactorySource(JedisConnectionFactory factory, boolean dedicated) {
-		super(factory, dedicated);
+	private JedisFactorySource(JedisConnectionFactory factory, boolean dedicated, Unwrapper unwrapper) {
+		super(factory, dedicated, unwrapper);
 	}
 
 	/** Use a started factory that belongs to the application. */
-	public static ConnectionSource shared(JedisConnectionFactory factory) {
+	public static ConnectionSource shared(JedisConnectionFactory factory, Unwrapper unwrapper) {
 		if ((factory.isRedisSentinelAware() || factory.isRedisClusterAware())
 				&& JedisFactories.customizesClient(factory)) {
 			logger.warn("Locks ignore customizeClient() on a Jedis connection factory for Sentinel or Redis Cluster."
 					+ " If it sets addresses, a database, credentials or TLS, configure the node with these settings in redlock.nodes."
 					+ " If that changes the database or server, stop all instances first, or a lock can have two holders");
 		}
-		return new JedisFactorySource(factory, false);
+		return new JedisFactorySource(factory, false, unwrapper);
 	}
 
 	/**
@@ -57,7 +57,7 @@ public final class JedisFactorySource extends FactorySource<JedisConnectionFacto
 	 * Sentinel or a Redis Cluster
 	 */
 	public static ConnectionSource dedicated(JedisConnectionFactory factory) {
-		return new JedisFactorySource(factory, true);
+		return new JedisFactorySource(factory, true, JedisFactorySource::unwrap);
 	}
 
 	@Override
@@ -123,15 +123,9 @@ public final class JedisFactorySource extends FactorySource<JedisConnectionFacto
 		return this.sockets;
 	}
 
-	@Override
-	protected Optional<DriverConnection> unwrap(RedisConnection connection, String node, Purpose purpose,
-			Duration readTimeout) {
-		return unwrapJedis(this, connection, node, purpose, readTimeout);
-	}
-
-	/** {@linkplain #unwrap Unwrap} a connection of any source, if it uses Jedis. */
-	public static Optional<DriverConnection> unwrapJedis(FactorySource<?> source, RedisConnection connection,
-			String node, Purpose purpose, Duration readTimeout) {
+	/** Unwrap a connection of any source, if it uses Jedis. */
+	public static Optional<DriverConnection> unwrap(FactorySource<?> source, RedisConnection connection, String node,
+			Purpose purpose, Duration readTimeout) {
 		// Detect Jedis by the class of the native connection, which also works if the
 		// Spring Data Redis connection is wrapped in a decorator.
 		Object nativeConnection = connection.getNativeConnection();

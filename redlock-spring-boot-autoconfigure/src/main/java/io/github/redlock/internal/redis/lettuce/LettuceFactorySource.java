@@ -25,17 +25,17 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 
 /**
  * Opens connections with a Lettuce factory. This class must load without Lettuce, because
- * {@link #unwrapLettuce} receives the connections of any driver.
+ * {@link #unwrap} receives the connections of any driver.
  */
 public final class LettuceFactorySource extends FactorySource<LettuceConnectionFactory> {
 
-	private LettuceFactorySource(LettuceConnectionFactory factory, boolean dedicated) {
-		super(factory, dedicated);
+	private LettuceFactorySource(LettuceConnectionFactory factory, boolean dedicated, Unwrapper unwrapper) {
+		super(factory, dedicated, unwrapper);
 	}
 
 	/** Use a started factory that belongs to the application. */
-	public static ConnectionSource shared(LettuceConnectionFactory factory) {
-		return new LettuceFactorySource(factory, false);
+	public static ConnectionSource shared(LettuceConnectionFactory factory, Unwrapper unwrapper) {
+		return new LettuceFactorySource(factory, false, unwrapper);
 	}
 
 	/**
@@ -44,7 +44,7 @@ public final class LettuceFactorySource extends FactorySource<LettuceConnectionF
 	 * Sentinel or a Redis Cluster
 	 */
 	public static ConnectionSource dedicated(LettuceConnectionFactory factory) {
-		return new LettuceFactorySource(factory, true);
+		return new LettuceFactorySource(factory, true, LettuceFactorySource::unwrap);
 	}
 
 	@Override
@@ -62,14 +62,8 @@ public final class LettuceFactorySource extends FactorySource<LettuceConnectionF
 		return factory().isUseSsl();
 	}
 
-	@Override
-	protected Optional<DriverConnection> unwrap(RedisConnection connection, String node, Purpose purpose,
-			Duration readTimeout) {
-		return unwrapLettuce(this, connection, purpose, readTimeout);
-	}
-
-	/** {@linkplain #unwrap Unwrap} a connection of any source, if it uses Lettuce. */
-	public static Optional<DriverConnection> unwrapLettuce(FactorySource<?> source, RedisConnection connection,
+	/** Unwrap a connection of any source, if it uses Lettuce. */
+	public static Optional<DriverConnection> unwrap(FactorySource<?> source, RedisConnection connection, String node,
 			Purpose purpose, Duration readTimeout) {
 		if (!(connection instanceof LettuceConnection lettuce)) {
 			return Optional.empty();

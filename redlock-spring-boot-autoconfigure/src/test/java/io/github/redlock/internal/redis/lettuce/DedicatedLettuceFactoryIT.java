@@ -191,7 +191,9 @@ class DedicatedLettuceFactoryIT {
 			case COPIED -> {
 				LettuceClientConfigurationBuilder settings = LettuceClientConfiguration.builder();
 				customizer.accept(settings);
-				yield LettuceFactorySource.shared(new LettuceConnectionFactory(node.servers(), settings.build()))
+				yield LettuceFactorySource
+					.shared(new LettuceConnectionFactory(node.servers(), settings.build()),
+							LettuceFactorySource::unwrap)
 					.forServer((RedisStandaloneConfiguration) node.servers(), null, Purpose.SCRIPTS, TIMEOUT);
 			}
 		};
