@@ -20,8 +20,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.util.ClassUtils;
@@ -80,10 +78,7 @@ record DisplacedJedisCheck(Environment environment) implements BeanFactoryPostPr
 
 	private boolean lacksConfiguredConnection(ConfigurableListableBeanFactory beans) {
 		return beans.containsBean(REDIS_MARKER) && names(beans, RedisConnectionFactory.class).isEmpty()
-				&& Binder.get(this.environment)
-					.bind("spring.data.redis", Bindable.mapOf(String.class, Object.class))
-					.map((settings) -> !Collections.disjoint(settings.keySet(), ADDRESSES))
-					.orElseGet(() -> false);
+				&& !Collections.disjoint(SpringRedisSettings.names(this.environment), ADDRESSES);
 	}
 
 	/**

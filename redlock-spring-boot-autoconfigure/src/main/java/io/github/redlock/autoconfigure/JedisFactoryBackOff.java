@@ -7,13 +7,10 @@ package io.github.redlock.autoconfigure;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 
 import io.github.redlock.internal.redis.driver.NodeDriver;
 
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
@@ -54,11 +51,7 @@ final class JedisFactoryBackOff implements ApplicationContextInitializer<Configu
 	 * that only sets a password for {@code localhost} must keep its connection.
 	 */
 	private static boolean requestsConnection(Environment environment) {
-		Set<String> settings = Binder.get(environment)
-			.bind("spring.data.redis", Bindable.mapOf(String.class, Object.class))
-			.orElseGet(Map::of)
-			.keySet();
-		return settings.stream().anyMatch((name) -> !name.equals("repositories"))
+		return SpringRedisSettings.names(environment).stream().anyMatch((name) -> !name.equals("repositories"))
 				|| "true".equalsIgnoreCase(environment.getProperty("spring.data.redis.repositories.enabled"))
 				|| "redis".equalsIgnoreCase(environment.getProperty("spring.cache.type"));
 	}

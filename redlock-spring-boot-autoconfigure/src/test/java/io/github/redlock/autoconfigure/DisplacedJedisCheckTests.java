@@ -81,6 +81,12 @@ class DisplacedJedisCheckTests {
 			.isEmpty();
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "", "unused" })
+	void ignoresValueOfPrefixItself(String value) {
+		assertThat(warnings(caching(this.plain).withPropertyValues("spring.data.redis=" + value))).isEmpty();
+	}
+
 	private static ApplicationContextRunner addressed(ApplicationContextRunner runner) {
 		return runner.withPropertyValues("spring.data.redis.host=redis");
 	}

@@ -26,6 +26,7 @@ class JedisFactoryBackOffTests {
 	@ParameterizedTest
 	@CsvSource({ "io.lettuce org.json, other, true", "io.lettuce org.json, spring.data.redis.host=a, false",
 			"io.lettuce org.json, spring.data.redis.password=a, false",
+			"io.lettuce org.json, spring.data.redis=unused, true",
 			"io.lettuce org.json, spring.cache.type=redis, false",
 			"io.lettuce org.json, spring.data.redis.repositories.enabled=true, false",
 			"io.lettuce org.json, spring.data.redis.repositories.enabled=false, true", "org.json, other, false",
