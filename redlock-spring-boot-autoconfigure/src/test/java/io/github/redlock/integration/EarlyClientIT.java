@@ -16,9 +16,12 @@ import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockMetricsAutoConfiguration;
 import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.metrics.RedlockMetrics;
 import io.github.redlock.support.RedisServers;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -29,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import redis.clients.jedis.Jedis;
 
+import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -106,6 +110,29 @@ class EarlyClientIT {
 		assertThat(this.measuringThreads).hasSize(1);
 	}
 
+	@Test
+	void earlyCallOnAnotherThreadRecordsNoMetric() {
+		startWith((beans) -> CompletableFuture.runAsync(beans.getBean(Redlock.class)::status).join());
+		assertThat(this.measuringThreads).isEmpty();
+	}
+
+	@Test
+	void warmUpDoesNotFollowMetricThatOnlyOnePartOfRegistryShows() {
+		MeterRegistry prometheus = prometheus(() -> this.measuringThreads.add(Thread.currentThread()));
+		prometheus.counter("polls").increment();
+		new RedlockMetrics(new CompositeMeterRegistry().add(new SimpleMeterRegistry()).add(prometheus)).warmUp();
+		assertThat(this.measuringThreads).hasSize(1);
+	}
+
+	@Test
+	void warmUpIgnoresTracerThatCannotBeCreatedYet() {
+		MeterRegistry prometheus = prometheus(() -> {
+			throw new BeanCurrentlyInCreationException("tracer");
+		});
+		new RedlockMetrics(prometheus).warmUp();
+		assertThat(prometheus.getMeters()).isEmpty();
+	}
+
 	/**
 	 * The metric could deadlock with a thread of the application that waits for the
 	 * tracer.
@@ -132,14 +159,18 @@ class EarlyClientIT {
 	}
 
 	private ApplicationContextRunner withExemplars() {
+		return this.runner.withConfiguration(AutoConfigurations.of(RedlockMetricsAutoConfiguration.class))
+			.withBean(PrometheusMeterRegistry.class,
+					() -> prometheus(() -> this.measuringThreads.add(Thread.currentThread())));
+	}
+
+	private static PrometheusMeterRegistry prometheus(Runnable tracerLookup) {
 		SpanContext spans = mock(SpanContext.class);
 		given(spans.isCurrentSpanSampled()).will((call) -> {
-			this.measuringThreads.add(Thread.currentThread());
+			tracerLookup.run();
 			return false;
 		});
-		return this.runner.withConfiguration(AutoConfigurations.of(RedlockMetricsAutoConfiguration.class))
-			.withBean(PrometheusMeterRegistry.class, () -> new PrometheusMeterRegistry(PrometheusConfig.DEFAULT,
-					new PrometheusRegistry(), Clock.SYSTEM, spans));
+		return new PrometheusMeterRegistry(PrometheusConfig.DEFAULT, new PrometheusRegistry(), Clock.SYSTEM, spans);
 	}
 
 	private boolean hasHeartbeat() {

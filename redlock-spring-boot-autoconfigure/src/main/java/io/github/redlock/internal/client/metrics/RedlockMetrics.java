@@ -32,6 +32,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records the metrics of a node set. Meters are tagged with the lock name but never with
@@ -40,6 +43,8 @@ import io.micrometer.core.instrument.Timer;
 public final class RedlockMetrics implements RedlockObserver {
 
 	private static final String NO_NAME = "none";
+
+	private static final Logger logger = LoggerFactory.getLogger(RedlockMetrics.class);
 
 	private final MeterRegistry registry;
 
@@ -60,6 +65,9 @@ public final class RedlockMetrics implements RedlockObserver {
 	private final Set<String> electionNames = ConcurrentHashMap.newKeySet();
 
 	private final Map<String, List<Counter>> fencingCounters = new ConcurrentHashMap<>();
+
+	/** The thread that has created the client, and so creates the other beans too. */
+	private final Thread startupThread = Thread.currentThread();
 
 	public RedlockMetrics(MeterRegistry registry) {
 		this(registry, "", new ConcurrentHashMap<>());
@@ -85,7 +93,11 @@ public final class RedlockMetrics implements RedlockObserver {
 	 */
 	@Override
 	public void warmUp() {
-		if (this.registry.getMeters().stream().anyMatch(RedlockMetrics::hasMeasured)) {
+		if (!Thread.currentThread().equals(this.startupThread)) {
+			// Any other thread would itself have to wait for the filter.
+			return;
+		}
+		if (hasMeasured(this.registry)) {
 			// The lookup has either ended, or is waiting for this thread. A further
 			// measurement would then wait for it in turn.
 			return;
@@ -94,9 +106,23 @@ public final class RedlockMetrics implements RedlockObserver {
 		try {
 			temporary.increment();
 		}
+		catch (RuntimeException ex) {
+			// The caller can be a dependency of the tracer, which cannot exist yet.
+			logger.debug("Failed to record a first measurement", ex);
+		}
 		finally {
 			this.registry.remove(temporary);
 		}
+	}
+
+	/**
+	 * Ask each part of a composite registry. Its own meters read only one part, which may
+	 * report zero until the end of its publishing interval.
+	 */
+	private static boolean hasMeasured(MeterRegistry registry) {
+		return (registry instanceof CompositeMeterRegistry composite)
+				? composite.getRegistries().stream().anyMatch(RedlockMetrics::hasMeasured)
+				: registry.getMeters().stream().anyMatch(RedlockMetrics::hasMeasured);
 	}
 
 	private static boolean hasMeasured(Meter meter) {
