@@ -93,7 +93,9 @@ class MaintenanceIT {
 	private final Iterator<String> resources = RESOURCES.iterator();
 
 	static Stream<Arguments> events() {
-		List<Event> everywhere = List.of(
+		Event restart = new Event("a replica restarts", DEPARTURE, MaintenanceIT::restart);
+		Event failover = new Event("a planned failover", FAILOVER, (redis) -> redis::failOver);
+		List<Event> common = List.of(
 				new Event("a replica is added", NO_FAILED_CALL,
 						(redis) -> () -> redis.own(new RedisReplica(redis.master()))),
 				new Event("a replica loads its data", NO_FAILED_CALL, MaintenanceIT::slowLoad),
@@ -101,10 +103,11 @@ class MaintenanceIT {
 				new Event("a replica is 230ms away", NO_FAILED_CALL, (redis) -> {
 					RedisReplica replica = redis.own(new RedisReplica(redis.master()));
 					return () -> replica.delay(Duration.ofMillis(115));
-				}), new Event("a replica restarts", DEPARTURE, MaintenanceIT::restart),
-				new Event("a replica is removed", DEPARTURE,
+				}), restart, new Event("a replica is removed", DEPARTURE,
 						(redis) -> redis.own(new RedisReplica(redis.master()))::close),
-				new Event("a planned failover", FAILOVER, (redis) -> redis::failOver));
+				failover);
+		// The same code counts the replicas of every topology.
+		List<Event> repeated = Boolean.getBoolean("skip-repetitions") ? List.of(restart, failover) : common;
 		List<Event> onCluster = List.of(
 				new Event("slots are moved", NO_FAILED_CALL,
 						(redis) -> () -> ((Cluster) redis).moveToOtherShard(SLOTS)),
@@ -114,8 +117,8 @@ class MaintenanceIT {
 					return () -> ((Cluster) redis).removeShard(SLOTS);
 				}));
 		return Stream
-			.of(on("endpoint", RedisDeployment.Endpoint::new, everywhere),
-					on("Sentinel", RedisDeployment.Sentinel::new, everywhere), on("cluster", Cluster::new, everywhere),
+			.of(on("endpoint", RedisDeployment.Endpoint::new, common),
+					on("Sentinel", RedisDeployment.Sentinel::new, repeated), on("cluster", Cluster::new, repeated),
 					on("cluster", Cluster::new, onCluster))
 			.flatMap(Function.identity());
 	}

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -81,6 +82,8 @@ class ChaosIT {
 	}
 
 	@Test
+	@DisabledIfSystemProperty(named = "skip-repetitions", matches = "true",
+			disabledReason = "The explorer also shows lost updates without the table")
 	void updatesAreLostWithoutFencingTableWhenAssumptionsAreBroken() throws Exception {
 		try (ChaosRun run = new ChaosRun(this.directory, SEED, this.database, false)) {
 			List<String> violations = this.ledger.check(save(run.runBeyondAssumptions(Duration.ofSeconds(40))));

@@ -35,7 +35,7 @@ abstract class AbstractExplorerContract {
 	 * Skips the large families on the database servers. They try the same cases in every
 	 * build.
 	 */
-	private static final boolean SMALL_PROGRAMS_ONLY = Boolean.getBoolean("explorer.small");
+	private static final boolean SMALL_PROGRAMS_ONLY = Boolean.getBoolean("skip-repetitions");
 
 	private final List<Budget> budgets;
 
