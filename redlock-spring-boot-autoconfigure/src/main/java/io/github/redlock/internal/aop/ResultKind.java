@@ -166,8 +166,7 @@ public enum ResultKind {
 		}
 		catch (NoSuchElementException ex) {
 			// Kotlin's reflection has no Java type for Nothing as a suspending function's
-			// result. Spring's proxy asks
-			// for it too, so each call would fail.
+			// result. Spring's proxy asks for it too, so each call would fail.
 			throw new MethodDescription(method).unsupported(
 					"Spring's proxy cannot call a suspending function that returns Nothing",
 					"Change the return type to Unit");
