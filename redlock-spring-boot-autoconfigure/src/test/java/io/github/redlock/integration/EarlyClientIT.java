@@ -5,6 +5,7 @@
 
 package io.github.redlock.integration;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -14,9 +15,13 @@ import java.util.stream.Stream;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.autoconfigure.RedlockBuilderCustomizer;
+import io.github.redlock.autoconfigure.RedlockJedisClientCustomizer;
 import io.github.redlock.autoconfigure.RedlockMetricsAutoConfiguration;
 import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.client.metrics.RedlockMetrics;
+import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.RedisServers;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -30,12 +35,15 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -85,6 +93,32 @@ class EarlyClientIT {
 			.withInitializer(
 					(context) -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
 			.run((context) -> assertThat(context.getBean(DefaultRedlock.class).startupConflict()).isDone());
+	}
+
+	@Test
+	void earlyLockFailsWithAdviceIfConnectionLooksUpBean() {
+		RedlockBuilderCustomizer shortCheck = (set, builder) -> ((DefaultRedlockBuilder) builder)
+			.membershipPeriod(Duration.ofMillis(100));
+		assertThat(LogCapture.during(() -> this.runner.withBean(RedlockBuilderCustomizer.class, () -> shortCheck)
+			.withUserConfiguration(Account.class, LookingUpCustomizer.class, LockingPostProcessor.class)
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("NoQuorumException"))))
+			.anyMatch((line) -> line.contains("bean factory") && line.contains("@Lazy"));
+	}
+
+	@Test
+	void earlyLockSucceedsIfConnectionUsesInjectedBean() {
+		assertThat(LogCapture.during(() -> this.runner
+			.withUserConfiguration(Account.class, InjectedCustomizer.class, LockingPostProcessor.class)
+			.run((context) -> assertThat(context).hasNotFailed())))
+			.noneMatch((line) -> line.contains("could not verify"));
+	}
+
+	@Test
+	void connectionCanLookUpBeanIfEarlyBeanDoesNotLock() {
+		assertThat(LogCapture.during(() -> this.runner
+			.withUserConfiguration(Account.class, LookingUpCustomizer.class, IdlePostProcessor.class)
+			.run((context) -> context.getBean(Redlock.class).acquire("a").release())))
+			.noneMatch((line) -> line.contains("could not verify"));
 	}
 
 	static Stream<Consumer<Redlock>> earlyCalls() {
@@ -196,6 +230,45 @@ class EarlyClientIT {
 
 		Precondition(Redlock redlock) {
 			this.availableNodes = redlock.status().availableNodes();
+		}
+
+	}
+
+	/**
+	 * As with a servlet filter, no other thread can create a bean while Spring creates a
+	 * post-processor.
+	 */
+	static class LockingPostProcessor implements BeanPostProcessor {
+
+		LockingPostProcessor(Redlock redlock) {
+			redlock.acquire("a").release();
+		}
+
+	}
+
+	record IdlePostProcessor(Redlock redlock) implements BeanPostProcessor {
+	}
+
+	static class Account {
+
+		final String name = "shop";
+
+	}
+
+	record LookingUpCustomizer(ObjectProvider<Account> account) implements RedlockJedisClientCustomizer {
+
+		@Override
+		public void customize(String set, String node, DefaultJedisClientConfig.Builder builder) {
+			builder.clientName(this.account.getObject().name);
+		}
+
+	}
+
+	record InjectedCustomizer(Account account) implements RedlockJedisClientCustomizer {
+
+		@Override
+		public void customize(String set, String node, DefaultJedisClientConfig.Builder builder) {
+			builder.clientName(this.account.name);
 		}
 
 	}

@@ -65,6 +65,15 @@ public final class Membership implements ActiveLocks.KeyListener {
 	 */
 	private static final int HEARTBEATS_TO_PROVE = 2;
 
+	/**
+	 * The advice for a first heartbeat that has neither succeeded nor failed. The errors
+	 * that follow can only report a timeout, which points to Redis.
+	 */
+	private static final String STALL_ADVICE = ". The nodes have not responded. If they are healthy, a bean probably"
+			+ " uses Redlock while it is created, and the connections are waiting for Spring's bean factory. Move that"
+			+ " call to an ApplicationRunner, or inject that bean with @Lazy"
+			+ " (see docs/operations/troubleshooting.md#the-startup-stalls)";
+
 	private static final Logger logger = BackgroundLogger.of(Membership.class);
 
 	/**
@@ -353,8 +362,8 @@ public final class Membership implements ActiveLocks.KeyListener {
 	private synchronized void startUndecided() {
 		if (this.state == State.STARTING) {
 			logger.warn(
-					"{}: could not verify that the node list {} is compatible with other instances; starting anyway",
-					this.name, this.addresses);
+					"{}: could not verify that the node list {} is compatible with other instances; starting anyway{}",
+					this.name, this.addresses, (this.evaluated == 0) ? STALL_ADVICE : "");
 			completeStartup();
 		}
 	}

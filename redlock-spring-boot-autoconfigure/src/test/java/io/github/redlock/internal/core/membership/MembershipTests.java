@@ -159,7 +159,9 @@ class MembershipTests {
 	void startupEndsWithOneWarningIfConnectionsNeverOpen() {
 		this.connections = new CompletableFuture<>();
 		DefaultRedlock cold = start("a1 a2 a3");
-		assertThat(LogCapture.during(() -> advanceSeconds(15))).singleElement().asString().contains("could not verify");
+		assertThat(LogCapture.during(() -> advanceSeconds(15))).singleElement()
+			.asString()
+			.contains("could not verify", "@Lazy");
 		assertStarted(cold);
 	}
 
@@ -167,7 +169,7 @@ class MembershipTests {
 	@CsvSource({ "x1 x2 x3,1", "a1 x2 x3,1", "a1 a2 x3,0", "a1 a2 a3,0" })
 	void startupWarnsThatListIsUnverifiedUnlessQuorumResponds(String addresses, int warnings) {
 		assertThat(LogCapture.during(() -> assertStarted(start(addresses)))).hasSize(warnings)
-			.allMatch((line) -> line.contains("could not verify"));
+			.allMatch((line) -> line.contains("could not verify") && !line.contains("@Lazy"));
 	}
 
 	@Test
