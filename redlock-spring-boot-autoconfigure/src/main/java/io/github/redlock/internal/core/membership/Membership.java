@@ -166,6 +166,7 @@ public final class Membership implements ActiveLocks.KeyListener {
 			return;
 		}
 		this.active.setKeyListener(this);
+		// Schedule this first, so that it finds a stalled heartbeat still unevaluated.
 		this.nodes.time.schedule(MAX_STARTUP_PERIODS * this.periodNanos, this::startUndecided);
 		beat();
 	}
