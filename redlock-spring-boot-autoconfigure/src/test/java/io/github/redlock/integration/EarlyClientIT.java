@@ -35,6 +35,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 
@@ -70,7 +71,8 @@ class EarlyClientIT {
 
 	@Test
 	void checksNodeListAfterSingletonsExistAndBeforeStartupEnds() {
-		this.runner.withBean(SmartInitializingSingleton.class, () -> () -> assertThat(hasHeartbeat()).isFalse())
+		this.runner.withUserConfiguration(IdlePostProcessor.class)
+			.withBean(SmartInitializingSingleton.class, () -> () -> assertThat(hasHeartbeat()).isFalse())
 			.run((context) -> assertThat(context.getBean(DefaultRedlock.class).startupConflict()).isDone());
 	}
 
@@ -121,6 +123,14 @@ class EarlyClientIT {
 			.noneMatch((line) -> line.contains("could not verify"));
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void ordinaryBeanLocksWithClientOfEarlyBeanIfConnectionLooksUpBean(boolean strict) {
+		this.runner.withSystemProperties("spring.locking.strict=" + strict)
+			.withUserConfiguration(LookingUpCustomizer.class, IdlePostProcessor.class, Migration.class, Account.class)
+			.run((context) -> assertThat(context.getBean(Migration.class).checked).isTrue());
+	}
+
 	static Stream<Consumer<Redlock>> earlyCalls() {
 		return Stream.of((redlock) -> redlock.tryAcquire("a"),
 				(redlock) -> redlock.tryAcquireAsync("a", LockOptions.defaults()).join(),
@@ -132,6 +142,15 @@ class EarlyClientIT {
 	void earlyCallRecordsFirstMetricOnItsOwnThread(Consumer<Redlock> call) {
 		this.servers.close();
 		startWith((beans) -> catchThrowable(() -> call.accept(beans.getBean(Redlock.class))));
+		assertThat(this.measuringThreads).startsWith(Thread.currentThread());
+	}
+
+	@Test
+	void earlyConnectionRecordsFirstMetricOnStartupThread() {
+		this.servers.close();
+		withExemplars().withSystemProperties("spring.locking.strict=true")
+			.withUserConfiguration(IdlePostProcessor.class)
+			.run((context) -> assertThat(context).hasNotFailed());
 		assertThat(this.measuringThreads).startsWith(Thread.currentThread());
 	}
 

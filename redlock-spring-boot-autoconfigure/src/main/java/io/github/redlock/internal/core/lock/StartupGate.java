@@ -19,9 +19,9 @@ import io.github.redlock.RedlockConfigurationException;
  * Spring holds the lock of its bean factory while it creates a bean, and a connection can
  * need that lock on an I/O thread, for a lazy credentials provider or for the driver's
  * first metric. A new client therefore contacts no node. Its check {@linkplain #begin()
- * begins} after all singletons exist, or with the first call that needs the nodes. A
- * check that began earlier in the background could time out behind that lock, and leave
- * the node list unverified.
+ * begins} at a step of the startup that does not hold that lock, or with the first call
+ * that needs the nodes. A check that began earlier in the background could time out
+ * behind that lock, and leave the node list unverified.
  * <p>
  * Thread-safe.
  */
