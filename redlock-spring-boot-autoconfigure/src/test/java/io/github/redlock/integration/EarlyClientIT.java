@@ -124,8 +124,8 @@ class EarlyClientIT {
 	}
 
 	@ParameterizedTest
-	@ValueSource(booleans = { false, true })
-	void ordinaryBeanLocksWithClientOfEarlyBeanIfConnectionLooksUpBean(boolean strict) {
+	@ValueSource(strings = { "", "true" })
+	void ordinaryBeanLocksWithClientOfEarlyBeanIfConnectionLooksUpBean(String strict) {
 		this.runner.withSystemProperties("spring.locking.strict=" + strict)
 			.withUserConfiguration(LookingUpCustomizer.class, IdlePostProcessor.class, Migration.class, Account.class)
 			.run((context) -> assertThat(context.getBean(Migration.class).checked).isTrue());
