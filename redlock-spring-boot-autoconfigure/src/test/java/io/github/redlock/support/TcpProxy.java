@@ -75,6 +75,16 @@ public final class TcpProxy implements AutoCloseable {
 		this.held.countDown();
 	}
 
+	/**
+	 * Restart the target, and let new connections wait until it is back. Otherwise, a
+	 * heartbeat could reconnect during the outage, and the failure of that connection
+	 * would also fail a request that the test sends just after the restart.
+	 */
+	public synchronized void restart(RedisServer target) {
+		target.kill();
+		target.start();
+	}
+
 	/** Silently drop all traffic on the current connections. */
 	public void swallow() {
 		this.links.forEach((link) -> link.dropping = true);
@@ -137,7 +147,7 @@ public final class TcpProxy implements AutoCloseable {
 		}
 	}
 
-	private void connect(Socket client) throws IOException {
+	private synchronized void connect(Socket client) throws IOException {
 		try {
 			Socket server = new Socket(InetAddress.getLoopbackAddress(), this.target);
 			server.setTcpNoDelay(true);

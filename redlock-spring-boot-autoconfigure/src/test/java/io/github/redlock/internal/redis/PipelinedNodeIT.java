@@ -114,8 +114,7 @@ class PipelinedNodeIT {
 	@EnumSource
 	void releaseReportsLossAfterRestartWithoutData(Driver driver) {
 		LockHandle lock = client(driver).acquire("a");
-		this.server.kill();
-		this.server.start();
+		this.proxy.restart(this.server);
 		assertThat(lock.release()).isFalse();
 	}
 

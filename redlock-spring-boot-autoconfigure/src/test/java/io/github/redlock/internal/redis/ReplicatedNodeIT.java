@@ -280,8 +280,7 @@ class ReplicatedNodeIT {
 		Redlock redlock = client(driver);
 		this.opened.add(this.master.connect()).save();
 		LockHandle lock = redlock.acquire("a");
-		this.master.kill();
-		this.master.start();
+		this.endpoint.restart(this.master);
 		assertThat(lock.release()).isFalse();
 	}
 
