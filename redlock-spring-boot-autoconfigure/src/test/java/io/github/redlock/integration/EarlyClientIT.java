@@ -104,7 +104,7 @@ class EarlyClientIT {
 		assertThat(LogCapture.during(() -> this.runner.withBean(RedlockBuilderCustomizer.class, () -> shortCheck)
 			.withUserConfiguration(Account.class, LookingUpCustomizer.class, LockingPostProcessor.class)
 			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("NoQuorumException"))))
-			.anyMatch((line) -> line.contains("bean factory") && line.contains("@Lazy"));
+			.anyMatch((line) -> line.contains("bean factory") && line.contains("ApplicationRunner"));
 	}
 
 	@Test

@@ -161,7 +161,7 @@ class MembershipTests {
 		DefaultRedlock cold = start("a1 a2 a3");
 		assertThat(LogCapture.during(() -> advanceSeconds(15))).singleElement()
 			.asString()
-			.contains("could not verify", "@Lazy");
+			.contains("could not verify", "ApplicationRunner");
 		assertStarted(cold);
 	}
 
@@ -169,7 +169,7 @@ class MembershipTests {
 	@CsvSource({ "x1 x2 x3,1", "a1 x2 x3,1", "a1 a2 x3,0", "a1 a2 a3,0" })
 	void startupWarnsThatListIsUnverifiedUnlessQuorumResponds(String addresses, int warnings) {
 		assertThat(LogCapture.during(() -> assertStarted(start(addresses)))).hasSize(warnings)
-			.allMatch((line) -> line.contains("could not verify") && !line.contains("@Lazy"));
+			.allMatch((line) -> line.contains("could not verify") && !line.contains("ApplicationRunner"));
 	}
 
 	@Test
