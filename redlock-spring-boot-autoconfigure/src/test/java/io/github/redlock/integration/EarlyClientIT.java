@@ -32,6 +32,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.tracer.common.SpanContext;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -98,6 +99,7 @@ class EarlyClientIT {
 	}
 
 	@Test
+	@Tag("long")
 	void earlyLockFailsWithAdviceIfConnectionLooksUpBean() {
 		RedlockBuilderCustomizer shortCheck = (set, builder) -> ((DefaultRedlockBuilder) builder)
 			.membershipPeriod(Duration.ofMillis(100));
