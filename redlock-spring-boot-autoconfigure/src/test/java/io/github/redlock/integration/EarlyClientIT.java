@@ -147,6 +147,24 @@ class EarlyClientIT {
 		assertThat(this.measuringThreads).startsWith(Thread.currentThread());
 	}
 
+	/**
+	 * The metric would create the tracer, whose dependencies would miss their proxies.
+	 */
+	@ParameterizedTest
+	@ValueSource(classes = { StatusPostProcessor.class, InspectingPostProcessor.class })
+	void queryOfPostProcessorRecordsNoMetric(Class<?> postProcessor) {
+		withExemplars().withUserConfiguration(postProcessor).run((context) -> assertThat(context).hasNotFailed());
+		assertThat(this.measuringThreads).isEmpty();
+	}
+
+	@Test
+	void lockOfPostProcessorRecordsFirstMetricOnItsOwnThread() {
+		this.servers.close();
+		withExemplars().withUserConfiguration(LockingPostProcessor.class)
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("NoQuorumException"));
+		assertThat(this.measuringThreads).startsWith(Thread.currentThread());
+	}
+
 	@Test
 	void earlyConnectionRecordsFirstMetricOnStartupThread() {
 		this.servers.close();
@@ -175,7 +193,8 @@ class EarlyClientIT {
 	void warmUpDoesNotFollowMetricThatOnlyOnePartOfRegistryShows() {
 		MeterRegistry prometheus = prometheus(() -> this.measuringThreads.add(Thread.currentThread()));
 		prometheus.counter("polls").increment();
-		new RedlockMetrics(new CompositeMeterRegistry().add(new SimpleMeterRegistry()).add(prometheus)).warmUp();
+		new RedlockMetrics(new CompositeMeterRegistry().add(new SimpleMeterRegistry()).add(prometheus), () -> true)
+			.warmUp();
 		assertThat(this.measuringThreads).hasSize(1);
 	}
 
@@ -184,7 +203,7 @@ class EarlyClientIT {
 		MeterRegistry prometheus = prometheus(() -> {
 			throw new BeanCurrentlyInCreationException("tracer");
 		});
-		new RedlockMetrics(prometheus).warmUp();
+		new RedlockMetrics(prometheus, () -> true).warmUp();
 		assertThat(prometheus.getMeters()).isEmpty();
 	}
 
@@ -263,6 +282,22 @@ class EarlyClientIT {
 
 		LockingPostProcessor(Redlock redlock) {
 			redlock.acquire("a").release();
+		}
+
+	}
+
+	static class StatusPostProcessor implements BeanPostProcessor {
+
+		StatusPostProcessor(Redlock redlock) {
+			assertThat(redlock.status().availableNodes()).isOne();
+		}
+
+	}
+
+	static class InspectingPostProcessor implements BeanPostProcessor {
+
+		InspectingPostProcessor(Redlock redlock) {
+			redlock.inspect("a");
 		}
 
 	}

@@ -48,6 +48,8 @@ public final class RedlockMetrics implements RedlockObserver {
 
 	private final MeterRegistry registry;
 
+	private final BooleanSupplier postProcessorsRegistered;
+
 	private final String set;
 
 	/** The locks of each bound node set. All copies for a client share this map. */
@@ -69,19 +71,21 @@ public final class RedlockMetrics implements RedlockObserver {
 	/** The thread that has created the client, and so creates the other beans too. */
 	private final Thread startupThread = Thread.currentThread();
 
-	public RedlockMetrics(MeterRegistry registry) {
-		this(registry, "", new ConcurrentHashMap<>());
+	public RedlockMetrics(MeterRegistry registry, BooleanSupplier postProcessorsRegistered) {
+		this(registry, postProcessorsRegistered, "", new ConcurrentHashMap<>());
 	}
 
-	private RedlockMetrics(MeterRegistry registry, String set, Map<String, ActiveLocks> activeLocks) {
+	private RedlockMetrics(MeterRegistry registry, BooleanSupplier postProcessorsRegistered, String set,
+			Map<String, ActiveLocks> activeLocks) {
 		this.registry = registry;
+		this.postProcessorsRegistered = postProcessorsRegistered;
 		this.set = set;
 		this.activeLocks = activeLocks;
 	}
 
 	@Override
 	public RedlockObserver forClient(String name) {
-		return new RedlockMetrics(this.registry, name, this.activeLocks);
+		return new RedlockMetrics(this.registry, this.postProcessorsRegistered, name, this.activeLocks);
 	}
 
 	/**
@@ -112,6 +116,17 @@ public final class RedlockMetrics implements RedlockObserver {
 		}
 		finally {
 			this.registry.remove(temporary);
+		}
+	}
+
+	/**
+	 * Warm up unless Spring is still creating its bean post-processors. If the tracer
+	 * were created then, its dependencies would miss their proxies.
+	 */
+	@Override
+	public void warmUpIfSafe() {
+		if (this.postProcessorsRegistered.getAsBoolean()) {
+			warmUp();
 		}
 	}
 

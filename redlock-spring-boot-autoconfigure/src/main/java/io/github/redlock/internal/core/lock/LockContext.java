@@ -6,6 +6,7 @@
 package io.github.redlock.internal.core.lock;
 
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.core.event.RedlockObserver;
@@ -41,9 +42,9 @@ public record LockContext(NodeGroup nodes, WaitQueues queues, ActiveLocks active
 	 * Prepare the metrics on the thread of a call that needs the nodes before the startup
 	 * has connected to them.
 	 */
-	public void warmUpMetrics() {
+	public void warmUpMetrics(Consumer<RedlockObserver> warmUp) {
 		if (this.startup.isPending()) {
-			this.nodes.events.observe(RedlockObserver::warmUp);
+			this.nodes.events.observe(warmUp);
 		}
 	}
 
