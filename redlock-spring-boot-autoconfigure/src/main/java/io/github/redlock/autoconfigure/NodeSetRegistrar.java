@@ -52,7 +52,7 @@ record NodeSetRegistrar(Environment environment) implements ImportBeanDefinition
 	 */
 	private static RootBeanDefinition definition(String name) {
 		RootBeanDefinition definition = new RootBeanDefinition(DefaultRedlock.class);
-		definition.setFactoryBeanName("redlockFactory");
+		definition.setFactoryBeanName(RedlockFactory.NAME);
 		definition.setFactoryMethodName("createSet");
 		definition.getConstructorArgumentValues().addIndexedArgumentValue(0, name);
 		definition.setDestroyMethodName("close");

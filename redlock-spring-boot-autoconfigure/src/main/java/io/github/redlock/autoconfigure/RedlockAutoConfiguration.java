@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -31,7 +31,6 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
-import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
@@ -75,27 +74,15 @@ public final class RedlockAutoConfiguration {
 		return new DisplacedJedisCheck(environment);
 	}
 
-	@Bean
+	@Bean(RedlockFactory.NAME)
 	RedlockFactory redlockFactory(RedlockProperties properties, ApplicationContext context) {
 		new RedlockPropertyMapper(properties, context.getEnvironment()).check();
 		return new RedlockFactory(properties, context);
 	}
 
-	/**
-	 * With strict locking, connect the clients that a servlet filter or a post-processor
-	 * has already needed. Spring calls this initializer without the lock of its bean
-	 * factory, so a later bean can use them even if connecting needs that lock. By
-	 * default, Spring lets I/O threads look up beans from here on, and connecting later
-	 * allows a connection to depend on any singleton.
-	 */
 	@Bean
 	static BeanFactoryInitializer<ConfigurableListableBeanFactory> redlockEarlyClientsInitializer() {
-		return (beanFactory) -> {
-			if (SpringProperties.getFlag(DefaultListableBeanFactory.STRICT_LOCKING_PROPERTY_NAME)
-					&& beanFactory.getSingleton("redlockFactory") instanceof RedlockFactory factory) {
-				factory.connectEarly();
-			}
-		};
+		return new EarlyClientsInitializer(String.valueOf(SpringBootVersion.getVersion()));
 	}
 
 	@Bean
