@@ -9,6 +9,7 @@ import io.github.redlock.internal.client.metrics.RedlockMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -16,7 +17,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.support.AbstractApplicationContext;
 
 /**
  * Auto-configuration for Redlock metrics. This auto-configuration requires a
@@ -50,9 +50,7 @@ public final class RedlockMetricsAutoConfiguration {
 		@Bean
 		@ConditionalOnMissingBean
 		RedlockMetrics redlockMetrics(MeterRegistry meterRegistry, ConfigurableListableBeanFactory beanFactory) {
-			// Spring adds the multicaster between the post-processors and the filters.
-			return new RedlockMetrics(meterRegistry, () -> beanFactory
-				.containsSingleton(AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME));
+			return new RedlockMetrics(meterRegistry, () -> Singletons.allExist(beanFactory, BeanPostProcessor.class));
 		}
 
 		/** Register the gauges after all {@code Redlock} beans have been created. */

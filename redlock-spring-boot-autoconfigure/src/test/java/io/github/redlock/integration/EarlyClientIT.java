@@ -49,6 +49,8 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.DependsOn;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -153,7 +155,11 @@ class EarlyClientIT {
 	@ParameterizedTest
 	@ValueSource(classes = { StatusPostProcessor.class, InspectingPostProcessor.class })
 	void queryOfPostProcessorRecordsNoMetric(Class<?> postProcessor) {
-		withExemplars().withUserConfiguration(postProcessor).run((context) -> assertThat(context).hasNotFailed());
+		withExemplars()
+			.withBean("applicationEventMulticaster", SimpleApplicationEventMulticaster.class,
+					SimpleApplicationEventMulticaster::new)
+			.withUserConfiguration(postProcessor)
+			.run((context) -> assertThat(context).hasNotFailed());
 		assertThat(this.measuringThreads).isEmpty();
 	}
 
@@ -286,6 +292,8 @@ class EarlyClientIT {
 
 	}
 
+	/** Needs a bean that Spring otherwise creates after the post-processors. */
+	@DependsOn("applicationEventMulticaster")
 	static class StatusPostProcessor implements BeanPostProcessor {
 
 		StatusPostProcessor(Redlock redlock) {

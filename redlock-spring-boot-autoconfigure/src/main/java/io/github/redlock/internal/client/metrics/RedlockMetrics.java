@@ -48,7 +48,7 @@ public final class RedlockMetrics implements RedlockObserver {
 
 	private final MeterRegistry registry;
 
-	private final BooleanSupplier postProcessorsRegistered;
+	private final BooleanSupplier postProcessorsExist;
 
 	private final String set;
 
@@ -71,21 +71,21 @@ public final class RedlockMetrics implements RedlockObserver {
 	/** The thread that has created the client, and so creates the other beans too. */
 	private final Thread startupThread = Thread.currentThread();
 
-	public RedlockMetrics(MeterRegistry registry, BooleanSupplier postProcessorsRegistered) {
-		this(registry, postProcessorsRegistered, "", new ConcurrentHashMap<>());
+	public RedlockMetrics(MeterRegistry registry, BooleanSupplier postProcessorsExist) {
+		this(registry, postProcessorsExist, "", new ConcurrentHashMap<>());
 	}
 
-	private RedlockMetrics(MeterRegistry registry, BooleanSupplier postProcessorsRegistered, String set,
+	private RedlockMetrics(MeterRegistry registry, BooleanSupplier postProcessorsExist, String set,
 			Map<String, ActiveLocks> activeLocks) {
 		this.registry = registry;
-		this.postProcessorsRegistered = postProcessorsRegistered;
+		this.postProcessorsExist = postProcessorsExist;
 		this.set = set;
 		this.activeLocks = activeLocks;
 	}
 
 	@Override
 	public RedlockObserver forClient(String name) {
-		return new RedlockMetrics(this.registry, this.postProcessorsRegistered, name, this.activeLocks);
+		return new RedlockMetrics(this.registry, this.postProcessorsExist, name, this.activeLocks);
 	}
 
 	/**
@@ -97,8 +97,7 @@ public final class RedlockMetrics implements RedlockObserver {
 	 */
 	@Override
 	public void warmUp() {
-		if (!Thread.currentThread().equals(this.startupThread)) {
-			// Any other thread would itself have to wait for the filter.
+		if (!isStartupThread()) {
 			return;
 		}
 		if (hasMeasured(this.registry)) {
@@ -125,9 +124,14 @@ public final class RedlockMetrics implements RedlockObserver {
 	 */
 	@Override
 	public void warmUpIfSafe() {
-		if (this.postProcessorsRegistered.getAsBoolean()) {
+		if (isStartupThread() && this.postProcessorsExist.getAsBoolean()) {
 			warmUp();
 		}
+	}
+
+	/** Any other thread could itself have to wait for the bean factory. */
+	private boolean isStartupThread() {
+		return Thread.currentThread().equals(this.startupThread);
 	}
 
 	/**

@@ -38,8 +38,8 @@ public interface RedlockObserver {
 
 	/**
 	 * Variant of {@link #warmUp()} for a caller that records no measurement of its own,
-	 * such as a status query. It does nothing while a measurement could harm the
-	 * application.
+	 * such as a status query. It does nothing while the beans that a measurement creates
+	 * would miss their proxies.
 	 */
 	default void warmUpIfSafe() {
 	}

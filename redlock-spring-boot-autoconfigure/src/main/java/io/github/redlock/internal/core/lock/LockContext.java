@@ -41,6 +41,8 @@ public record LockContext(NodeGroup nodes, WaitQueues queues, ActiveLocks active
 	/**
 	 * Prepare the metrics on the thread of a call that needs the nodes before the startup
 	 * has connected to them.
+	 * @param warmUp {@link RedlockObserver#warmUp()} for a lock, or
+	 * {@link RedlockObserver#warmUpIfSafe()} for any other call
 	 */
 	public void warmUpMetrics(Consumer<RedlockObserver> warmUp) {
 		if (this.startup.isPending()) {
