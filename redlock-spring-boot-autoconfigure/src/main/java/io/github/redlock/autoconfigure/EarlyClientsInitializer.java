@@ -5,18 +5,17 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 import io.github.redlock.internal.client.DefaultRedlock;
-import io.github.redlock.internal.client.RedlockSet;
-import io.micrometer.observation.ObservationRegistry;
 
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.weaving.LoadTimeWeaverAware;
 import org.springframework.core.SpringProperties;
+import org.springframework.util.ClassUtils;
 
 /**
  * Connects the clients that a servlet filter or a post-processor has already needed, if
@@ -34,7 +33,9 @@ final class EarlyClientsInitializer implements BeanFactoryInitializer<Configurab
 	 * locking for {@link LoadTimeWeaverAware} beans, such as the JPA
 	 * {@code EntityManagerFactory}, and for their dependencies.
 	 */
-	private static final Pattern STRICT_FOR_JPA = Pattern.compile("3\\.5\\.[0-6]");
+	private static final Pattern STRICT_FOR_JPA = Pattern.compile("3\\.5\\.[0-6](\\D.*)?");
+
+	private static final String TRACER = "io.micrometer.tracing.Tracer";
 
 	private final String bootVersion;
 
@@ -44,25 +45,26 @@ final class EarlyClientsInitializer implements BeanFactoryInitializer<Configurab
 
 	@Override
 	public void initialize(ConfigurableListableBeanFactory beanFactory) {
-		if (!(beanFactory.getSingleton(RedlockFactory.NAME) instanceof RedlockFactory factory)) {
-			return;
-		}
-		Stream<DefaultRedlock> clients = factory.sets().stream().map(RedlockSet::redlock);
-		if (SpringProperties.getFlag(DefaultListableBeanFactory.STRICT_LOCKING_PROPERTY_NAME)) {
-			clients.forEach(DefaultRedlock::awaitEarlyStartup);
-		}
-		else if (STRICT_FOR_JPA.matcher(this.bootVersion).matches()
-				&& names(beanFactory, LoadTimeWeaverAware.class).findAny().isPresent()) {
-			// A first metric must not create the tracer here, where it would be subject
-			// to strict locking too. The tracer is created with the observation registry.
-			boolean tracerExists = names(beanFactory, ObservationRegistry.class)
-				.anyMatch(beanFactory::containsSingleton);
-			clients.forEach(tracerExists ? DefaultRedlock::awaitEarlyStartup : DefaultRedlock::awaitStartup);
+		if (beanFactory.getSingleton(RedlockFactory.NAME) instanceof RedlockFactory factory
+				&& locksStrictly(beanFactory)) {
+			// A first metric must not create the tracer here, because a dependency of the
+			// tracer may rely on other threads being able to look up beans.
+			Consumer<DefaultRedlock> connect = isTracerPending(beanFactory) ? DefaultRedlock::awaitStartup
+					: DefaultRedlock::awaitEarlyStartup;
+			factory.sets().forEach((set) -> connect.accept(set.redlock()));
 		}
 	}
 
-	private static Stream<String> names(ConfigurableListableBeanFactory beanFactory, Class<?> type) {
-		return Stream.of(beanFactory.getBeanNamesForType(type, false, false));
+	private boolean locksStrictly(ConfigurableListableBeanFactory beanFactory) {
+		return SpringProperties.getFlag(DefaultListableBeanFactory.STRICT_LOCKING_PROPERTY_NAME)
+				|| (STRICT_FOR_JPA.matcher(this.bootVersion).matches()
+						&& !Singletons.allExist(beanFactory, LoadTimeWeaverAware.class));
+	}
+
+	private static boolean isTracerPending(ConfigurableListableBeanFactory beanFactory) {
+		ClassLoader loader = beanFactory.getBeanClassLoader();
+		return ClassUtils.isPresent(TRACER, loader)
+				&& !Singletons.allExist(beanFactory, ClassUtils.resolveClassName(TRACER, loader));
 	}
 
 }

@@ -9,7 +9,7 @@ import io.github.redlock.Redlock;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.core.event.RedlockObserver;
 import io.github.redlock.support.RedisServers;
-import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.tracing.Tracer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +30,8 @@ class EarlyClientsInitializerIT {
 	private final RedisServers servers = new RedisServers(1);
 
 	@ParameterizedTest
-	@CsvSource({ "3.5.1, true", "3.5.6, true", "3.5.7, false", "3.5.16, false", "4.0.0, false" })
+	@CsvSource({ "3.5.1, true", "3.5.6, true", "3.5.6-SNAPSHOT, true", "3.5.7, false", "3.5.16, false",
+			"4.0.0, false" })
 	void connectsBeforeJpaOnlyIfSpringLocksStrictlyForIt(String version, boolean connected) {
 		runner(version).withUserConfiguration(Jpa.class)
 			.run((context) -> assertThat(context.getBean(Jpa.class).connected).isEqualTo(connected));
@@ -44,7 +45,7 @@ class EarlyClientsInitializerIT {
 
 	@Test
 	void recordsFirstMetricIfTracerExists() {
-		runner("3.5.1").withUserConfiguration(Jpa.class, ObservingPostProcessor.class)
+		runner("3.5.1").withUserConfiguration(Jpa.class, TracingPostProcessor.class)
 			.run((context) -> assertThat(context.getBean(Metrics.class).warmedUp).isTrue());
 	}
 
@@ -58,14 +59,14 @@ class EarlyClientsInitializerIT {
 		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withPropertyValues(this.servers.properties())
 			.withBean(EarlyClientsInitializer.class, () -> new EarlyClientsInitializer(version))
-			.withBean(ObservationRegistry.class, ObservationRegistry::create)
+			.withBean(Tracer.class, () -> Tracer.NOOP)
 			.withUserConfiguration(IdlePostProcessor.class, Metrics.class);
 	}
 
 	record IdlePostProcessor(Redlock redlock) implements BeanPostProcessor {
 	}
 
-	record ObservingPostProcessor(ObservationRegistry observations) implements BeanPostProcessor {
+	record TracingPostProcessor(Tracer tracer) implements BeanPostProcessor {
 	}
 
 	static class LaterBean {
