@@ -5,10 +5,11 @@
 
 package io.github.redlock.autoconfigure;
 
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.internal.client.RedlockSet;
 
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -45,20 +46,20 @@ final class EarlyClientsInitializer implements BeanFactoryInitializer<Configurab
 
 	@Override
 	public void initialize(ConfigurableListableBeanFactory beanFactory) {
-		if (beanFactory.getSingleton(RedlockFactory.NAME) instanceof RedlockFactory factory
-				&& locksStrictly(beanFactory)) {
-			// A first metric must not create the tracer here, because a dependency of the
-			// tracer may rely on other threads being able to look up beans.
-			Consumer<DefaultRedlock> connect = isTracerPending(beanFactory) ? DefaultRedlock::awaitStartup
-					: DefaultRedlock::awaitEarlyStartup;
-			factory.sets().forEach((set) -> connect.accept(set.redlock()));
+		if (!(beanFactory.getSingleton(RedlockFactory.NAME) instanceof RedlockFactory factory)) {
+			return;
 		}
-	}
-
-	private boolean locksStrictly(ConfigurableListableBeanFactory beanFactory) {
-		return SpringProperties.getFlag(DefaultListableBeanFactory.STRICT_LOCKING_PROPERTY_NAME)
-				|| (STRICT_FOR_JPA.matcher(this.bootVersion).matches()
-						&& !Singletons.allExist(beanFactory, LoadTimeWeaverAware.class));
+		Stream<DefaultRedlock> clients = factory.sets().stream().map(RedlockSet::redlock);
+		if (SpringProperties.getFlag(DefaultListableBeanFactory.STRICT_LOCKING_PROPERTY_NAME)) {
+			clients.forEach(DefaultRedlock::awaitEarlyStartup);
+		}
+		else if (STRICT_FOR_JPA.matcher(this.bootVersion).matches()
+				&& !Singletons.allExist(beanFactory, LoadTimeWeaverAware.class)) {
+			// A first metric must not create the tracer here. Leave that to Spring, so
+			// that its dependencies can safely wait for threads that look up beans.
+			clients.forEach(
+					isTracerPending(beanFactory) ? DefaultRedlock::awaitStartup : DefaultRedlock::awaitEarlyStartup);
+		}
 	}
 
 	private static boolean isTracerPending(ConfigurableListableBeanFactory beanFactory) {

@@ -55,6 +55,14 @@ class EarlyClientsInitializerIT {
 			.run((context) -> assertThat(context.getBean(Metrics.class).warmedUp).isFalse());
 	}
 
+	/** Otherwise, the first metric of an asynchronous lock would wait for its caller. */
+	@Test
+	void recordsMetricThatCreatesTracerIfAllLockingIsStrict() {
+		runner("3.5.1").withUserConfiguration(Jpa.class)
+			.withSystemProperties("spring.locking.strict=true")
+			.run((context) -> assertThat(context.getBean(Metrics.class).warmedUp).isTrue());
+	}
+
 	private ApplicationContextRunner runner(String version) {
 		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withPropertyValues(this.servers.properties())
