@@ -196,6 +196,13 @@ class EarlyClientIT {
 	}
 
 	@Test
+	void warmUpOnAnotherThreadRecordsNoMetric() {
+		MeterRegistry prometheus = prometheus(() -> this.measuringThreads.add(Thread.currentThread()));
+		CompletableFuture.runAsync(new RedlockMetrics(prometheus, () -> true)::warmUp).join();
+		assertThat(this.measuringThreads).isEmpty();
+	}
+
+	@Test
 	void warmUpDoesNotFollowMetricThatOnlyOnePartOfRegistryShows() {
 		MeterRegistry prometheus = prometheus(() -> this.measuringThreads.add(Thread.currentThread()));
 		prometheus.counter("polls").increment();
