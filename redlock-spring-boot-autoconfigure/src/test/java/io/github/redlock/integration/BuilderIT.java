@@ -27,7 +27,6 @@ import redis.clients.jedis.Jedis;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -132,20 +131,22 @@ class BuilderIT {
 			.withMessageContaining("connectTimeout");
 	}
 
+	/**
+	 * An inconclusive check lets the client start. The second client therefore has a
+	 * single node, so that no quorum can respond without the shared one. The heartbeat
+	 * interval is the default, because a shorter one makes the check give up after a
+	 * brief pause.
+	 */
 	@Test
 	void buildFailsIfRunningInstanceHasIncompatibleNodeList() {
-		try (Redlock running = fastHeartbeat(Redlock.builder()).node(url(0)).build()) {
-			assertRejected(() -> fastHeartbeat(Redlock.builder()).node(url(0)).node(url(1)).node(url(2)).build(),
-					"incompatible");
+		try (Redlock running = Redlock.builder().node(url(0)).node(url(1)).node(url(2)).build();
+				Jedis shared = SERVERS.server(0).connect()) {
+			// The client records its state in the background.
+			await().untilAsserted(() -> assertThat(shared.zrange("redlock:fence:{0}:nodes:redlock:instances", 0, -1))
+				.anyMatch((heartbeat) -> heartbeat.contains("RUNNING")));
+			assertRejected(() -> Redlock.builder().node(url(0)).build().close(), "incompatible");
 			assertThat(running.acquire("report").release()).isTrue();
 		}
-	}
-
-	private static Redlock.Builder fastHeartbeat(Redlock.Builder builder) {
-		TestConnections
-			.internal((core) -> ReflectionTestUtils.invokeMethod(core, "membershipPeriod", Duration.ofMillis(500)))
-			.customize("redlock", builder);
-		return builder;
 	}
 
 	private static void assertRejected(ThrowingCallable call, String message) {

@@ -23,7 +23,6 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.RedlockStatus.MembershipStatus;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.autoconfigure.RedlockBuilderCustomizer;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.event.NodeListConflictEvent;
 import io.github.redlock.internal.client.DefaultRedlock;
@@ -44,7 +43,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Integration tests for clients with different node lists, using real Redis servers. The
- * heartbeat period is shortened to keep the tests fast.
+ * heartbeat period is shortened to keep the tests fast, except for the startup check,
+ * whose time limits derive from it.
  */
 @Tag("long")
 class MembershipIT {
@@ -256,9 +256,7 @@ class MembershipIT {
 
 	private ApplicationContextRunner application(int... servers) {
 		ApplicationContextRunner runner = new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
-			.withBean(RedlockBuilderCustomizer.class,
-					() -> TestConnections.internal((builder) -> builder.membershipPeriod(PERIOD.multipliedBy(4))));
+			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class));
 		for (int i = 0; i < servers.length; i++) {
 			runner = runner.withPropertyValues("redlock.nodes[" + i + "].name=n" + i,
 					"redlock.nodes[" + i + "].url=redis://127.0.0.1:" + this.servers.server(servers[i] - 1).port());

@@ -173,6 +173,12 @@ class MembershipTests {
 	}
 
 	@Test
+	void changeFromOneNodeToThreeFailsStartup() {
+		start("a1");
+		assertFailsToStart(start("a1 a2 a3"));
+	}
+
+	@Test
 	void repeatedRestartsDoNotAffectStartupCheck() {
 		start("a1 a2 a3");
 		start("b1 b2 b3");
