@@ -6,6 +6,7 @@
 package io.github.redlock.internal.core.membership;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -102,13 +103,17 @@ class FleetMembershipIT {
 			this.servers.server(2).kill();
 		}
 		List<LockNode> nodes = nodes("s", Stream.of(list.split(" ")).mapToInt(Integer::parseInt).toArray());
+		List<DefaultRedlock> unaware = new ArrayList<>(this.fleet);
 		// Unlike a real instance, this one does not invalidate the markers.
 		AtomicInteger sequence = new AtomicInteger();
 		await().atMost(TIMEOUT).until(() -> {
 			String record = "RUNNING|" + sequence.incrementAndGet() + "|3|s" + list.replace(" ", ",s");
 			nodes.forEach((node) -> ((MembershipStore) node).exchange("redlock", "other", record, TIMEOUT, ""));
-			return this.conflicts.size() == SIZE;
+			unaware.removeIf((each) -> each.status().membership().conflict().isPresent());
+			return unaware.isEmpty();
 		});
+		// After a late reply, an instance confirms and reports the conflict again.
+		await().atMost(TIMEOUT).until(() -> this.conflicts.size() >= SIZE);
 	}
 
 	@Test

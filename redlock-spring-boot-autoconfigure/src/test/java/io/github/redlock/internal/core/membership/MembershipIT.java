@@ -272,10 +272,13 @@ class MembershipIT {
 			DefaultRedlock one = client(lists[0]);
 			DefaultRedlock other = client(lists[1]);
 			other.acquire("a", TTL).release();
-			Awaitility.await().atMost(PERIOD.multipliedBy(6)).until(() -> this.conflicts.size() == 2);
+			Awaitility.await()
+				.until(() -> membership(one).conflict().isPresent() && membership(other).conflict().isPresent());
+			// After a late reply, an instance confirms and reports the conflict again.
+			Awaitility.await().until(() -> this.conflicts.size() >= 2);
 			assertThat(one.status().availableNodes()).isEqualTo(lists[0].length);
 			one.close();
-			Awaitility.await().atMost(PERIOD.multipliedBy(6)).until(() -> membership(other).conflict().isEmpty());
+			Awaitility.await().until(() -> membership(other).conflict().isEmpty());
 			other.close();
 			this.servers.flushAll();
 		}

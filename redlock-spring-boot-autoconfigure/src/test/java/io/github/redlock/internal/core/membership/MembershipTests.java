@@ -217,6 +217,21 @@ class MembershipTests {
 		assertStarted(start("a1 a2 a3"));
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "a1 a2 a3,a1 a2 a4", "a1,a1 a2 a3", "a1 a2 a3,a0 a1 a2 a3 a4" })
+	void eachInstanceReportsConflictPromptlyAndOnce(String first, String second) {
+		DefaultRedlock one = start(first);
+		DefaultRedlock other = builder(second).onConflictingNodes(NodeConflictPolicy.WARN).assemble();
+		advanceSeconds(20);
+		assertThat(this.recorder.events("nodesConflict")).hasSize(2);
+		advanceSeconds(60);
+		assertThat(this.recorder.events("nodesConflict")).hasSize(2);
+		assertThat(other.statusOfNodes().membership().conflict()).isPresent();
+		one.close();
+		advanceSeconds(5);
+		assertThat(other.statusOfNodes().membership().conflict()).isEmpty();
+	}
+
 	@Test
 	void stoppedInstanceDoesNotDelayStartup() {
 		try (DefaultRedlock old = start("a1 a2 a3")) {
