@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -66,7 +67,10 @@ class EarlyClientsInitializerIT {
 	private ApplicationContextRunner runner(String version) {
 		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withPropertyValues(this.servers.properties())
-			.withBean(EarlyClientsInitializer.class, () -> new EarlyClientsInitializer(version))
+			// Replace the auto-configured initializer, which would otherwise run too.
+			.withBean(BeanFactoryPostProcessor.class,
+					() -> (beans) -> beans.registerSingleton("redlockEarlyClientsInitializer",
+							new EarlyClientsInitializer(version)))
 			.withBean(Tracer.class, () -> Tracer.NOOP)
 			.withUserConfiguration(IdlePostProcessor.class, Metrics.class);
 	}
