@@ -39,6 +39,11 @@ public final class RedisReplica implements AutoCloseable {
 			int others = (int) source.waitReplicas(connected, 2000);
 			target.replicaof("127.0.0.1", port);
 			await().atMost(Duration.ofSeconds(30)).until(() -> {
+				if (!source.info("replication").contains("repl_backlog_active:1")) {
+					// Until the first replica connects, a write leaves the offset at 0,
+					// and WAIT would count a replica that has acknowledged nothing.
+					return false;
+				}
 				// The hash tag selects the second shard of a RedisCluster.
 				source.set("{a}replication-check", "");
 				source.del("{a}replication-check");
