@@ -101,6 +101,13 @@ class LimitsPageTests {
 		assertThat(this.accounts.reads).containsExactly(UNPROTECTED, PROTECTED);
 	}
 
+	@Test
+	void onlyInjectedStrategyTakesLock(@Autowired PaymentRegistry registry, @Autowired PaymentStrategy strategy) {
+		strategy.registerWith(registry);
+		registry.strategies.forEach((each) -> each.pay(42));
+		assertThat(this.accounts.reads).containsExactly("[account:42]", UNPROTECTED);
+	}
+
 	@ParameterizedTest
 	@ValueSource(strings = { "José", "jose" })
 	void onlyIdGivesSameResourceForEachSpelling(String name) {
@@ -164,7 +171,7 @@ class LimitsPageTests {
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableTransactionManagement(proxyTargetClass = true)
-	@Import({ Accounts.class, Bank.class, Shop.class })
+	@Import({ Accounts.class, Bank.class, Shop.class, PaymentStrategy.class, PaymentRegistry.class })
 	static class Application {
 
 		@Bean
@@ -230,6 +237,36 @@ class LimitsPageTests {
 		public void withdrawByName(String name, long amount) {
 			long id = this.accounts.findId(name);
 			this.accounts.setBalance(id, this.accounts.getBalance(id) - amount);
+		}
+
+	}
+
+	static class PaymentStrategy {
+
+		@Autowired
+		private Accounts accounts;
+
+		public void registerWith(PaymentRegistry registry) {
+			registry.register(this);
+		}
+
+		@DistributedLock(name = "account", key = "#id")
+		public void pay(long id) {
+			this.accounts.getBalance(id);
+		}
+
+	}
+
+	static class PaymentRegistry {
+
+		private final List<PaymentStrategy> strategies = new ArrayList<>();
+
+		PaymentRegistry(List<PaymentStrategy> strategies) {
+			strategies.forEach(this::register);
+		}
+
+		private void register(PaymentStrategy strategy) {
+			this.strategies.add(strategy);
 		}
 
 	}
