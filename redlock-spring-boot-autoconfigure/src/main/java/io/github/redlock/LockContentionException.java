@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown if a lock was not acquired because another caller holds it or is ahead in the
  * queue. The {@linkplain #getReason() reason} is {@code HELD}. The caller holds none of
- * the requested resources, and can retry.
+ * the requested resources, so the work under this lock has not run. If the lock was
+ * requested by a nested call, a retry of the outer call repeats its earlier work.
  *
  * @since 1.0.0
  * @see LockNotAcquiredException#of

@@ -131,7 +131,15 @@ class FencedReleaseIT {
 			List<Runnable> calls = List.of(() -> stock().exempt(this::sellAndLoseKeys),
 					() -> stock().partlyFenced(this::sellAndLoseKeys),
 					() -> stock().lockedWithoutTransaction(() -> stock().transaction(this::sellAndLoseKeys)),
-					() -> stock().lockedWithoutTransaction(() -> stock().locked(this::sellAndLoseKeys)), () -> {
+					() -> stock().lockedWithoutTransaction(() -> stock().locked(this::sellAndLoseKeys)),
+					() -> this.redlock.run("item", (handle) -> stock().transaction(this::sellAndLoseKeys)), () -> {
+						try (LockHandle handle = this.redlock.acquire("item")) {
+							stock().transaction(() -> {
+								handle.fenceTransaction();
+								sellAndLoseKeys();
+							});
+						}
+					}, () -> {
 						lock.lock();
 						stock().transaction(() -> {
 							sellAndLoseKeys();
