@@ -7,11 +7,14 @@ package io.github.redlock.support;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.AppenderBase;
 import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +46,16 @@ public final class LogCapture {
 	public static List<String> during(String loggerName, Level level, Runnable action) {
 		BackgroundLogger.flush(Duration.ofMinutes(1));
 		Logger logger = (Logger) LoggerFactory.getLogger(loggerName);
-		ListAppender<ILoggingEvent> appender = new ListAppender<>();
+		// Other threads can still be logging while the messages are read.
+		Queue<String> messages = new ConcurrentLinkedQueue<>();
+		Appender<ILoggingEvent> appender = new AppenderBase<>() {
+
+			@Override
+			protected void append(ILoggingEvent event) {
+				messages.add(event.getFormattedMessage());
+			}
+
+		};
 		appender.start();
 		logger.addAppender(appender);
 		logger.setLevel(level);
@@ -51,7 +63,7 @@ public final class LogCapture {
 		try {
 			action.run();
 			BackgroundLogger.flush(Duration.ofMinutes(1));
-			return appender.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+			return List.copyOf(messages);
 		}
 		finally {
 			logger.detachAppender(appender);
