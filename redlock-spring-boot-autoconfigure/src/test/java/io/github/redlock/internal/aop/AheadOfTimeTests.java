@@ -5,6 +5,8 @@
 
 package io.github.redlock.internal.aop;
 
+import java.io.File;
+
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
@@ -73,10 +75,9 @@ class AheadOfTimeTests {
 	@Test
 	void registersHintsForScriptsExpressionsAndFallbacks() throws Exception {
 		RuntimeHints hints = hints();
-		for (String script : new String[] { "acquire", "extend", "repair", "release", "release-later", "ping" }) {
-			assertThat(RuntimeHintsPredicates.resource()
-				.forResource("io/github/redlock/internal/redis/script/" + script + ".lua")).as(script).accepts(hints);
-		}
+		String scripts = "io/github/redlock/internal/redis/script/";
+		assertThat(new File("src/main/resources", scripts).list()).isNotEmpty()
+			.allMatch((script) -> RuntimeHintsPredicates.resource().forResource(scripts + script).test(hints));
 		assertThat(RuntimeHintsPredicates.reflection().onType(redis.clients.jedis.Connection.class)).accepts(hints);
 		assertThat(RuntimeHintsPredicates.reflection()
 			.onMethodInvocation(Service.class.getDeclaredMethod("busy", String.class))).accepts(hints);
