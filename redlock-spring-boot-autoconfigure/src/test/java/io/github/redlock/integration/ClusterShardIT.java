@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockInfo;
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.NoQuorumException;
@@ -96,6 +97,10 @@ class ClusterShardIT {
 			try (LockHandle lock = redlock.tryAcquire(resource).orElseThrow();
 					Jedis target = this.cluster.server(1).connect()) {
 				assertThat(target.get("redlock:" + resource)).isEqualTo(lock.value());
+				String onFirstShard = resourcesOfShard(0, "s").findFirst().orElseThrow();
+				redlock.run(onFirstShard,
+						(other) -> assertThat(redlock.findLocks("", 10)).extracting(LockInfo::resource)
+							.containsExactly(resource, onFirstShard));
 			}
 		});
 	}

@@ -125,6 +125,7 @@ class InspectionIT {
 			jedis.set("password", "alice:" + RANDOM);
 			jedis.hset("hash", "alice", "secret");
 			jedis.zadd("ranking", Long.MAX_VALUE, "1:alice:" + RANDOM);
+			jedis.zadd("ranking", 1, "shared-article");
 			jedis.expire("ranking", 100);
 		}
 		Redlock redlock = client("", "me", servers);

@@ -33,7 +33,9 @@ class PipelineTests {
 
 	private static final Vote GRANTED = Vote.Granted.INSTANCE;
 
-	private final ScriptedRedis server = new ScriptedRedis(() -> 1_000_000);
+	private long now = 1_000_000;
+
+	private final ScriptedRedis server = new ScriptedRedis(() -> this.now);
 
 	private final Pipeline pipeline = new Pipeline();
 
@@ -110,10 +112,16 @@ class PipelineTests {
 		answer(nextBatch());
 		add(LockCommand.RELEASE, "lost");
 		add(LockCommand.RELEASE, "held");
-		execute(nextBatch());
+		add(LockCommand.ACQUIRE, "taken");
+		List<Invocation> batch = nextBatch();
+		execute(batch);
+		this.server.set("taken", "successor", 1000);
+		this.now += 500;
 		this.pipeline.replayAll();
 		answer(nextBatch());
+		assertThat(this.votes.remove(3)).as("repeated acquisition").isInstanceOf(Vote.Held.class);
 		assertThat(this.votes).containsExactly(GRANTED, Vote.Missing.INSTANCE, GRANTED);
+		assertThat(this.server.pttl(batch.get(0).receiptKey())).as("written again for WAIT").isEqualTo(5000);
 	}
 
 	@Test

@@ -8,11 +8,13 @@ package io.github.redlock.internal.redis;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 import io.github.redlock.NodeResult;
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.core.node.Inspectable;
+import io.github.redlock.internal.core.node.Inspectable.Holder;
 import io.github.redlock.internal.core.node.LockCommand;
 import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.core.node.LockRequest;
@@ -29,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * Runs the {@code LockNodeContract} tests against a node with a dedicated Jedis
@@ -48,11 +51,14 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 2, LockRequest.SHARED })
 	void probeLeavesLockWithItsNameAlone(int maxHolders) {
-		LockRequest lock = new LockRequest(List.of(LockKeys.PROBE), "v1", TTL, LockRequest.NO_TOKEN, 1, maxHolders, 0,
-				null);
+		LockRequest lock = new LockRequest(List.of(LockKeys.PROBE), "probe", TTL, LockRequest.NO_TOKEN, 1, maxHolders,
+				0, null);
 		assertThat(await(Votes.ask(node(), LockCommand.ACQUIRE, lock))).isInstanceOf(Vote.Granted.class);
 		assertThat(await(Votes.ask(node(), LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
-		assertThat(await(Votes.ask(node(), LockCommand.EXTEND, lock))).isInstanceOf(Vote.Granted.class);
+		assertThat(ttlOf(LockKeys.PROBE)).isGreaterThan(TTL.dividedBy(2));
+		assertThat(await(Votes.ask(node(), LockCommand.RELEASE, lock))).isInstanceOf(Vote.Granted.class);
+		assertThat(await(Votes.ask(node(), LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
+		assertThat(this.jedis.exists("redlock:" + LockKeys.PROBE)).isFalse();
 	}
 
 	/**
@@ -66,6 +72,21 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 			String before = countWrites();
 			await(Votes.ask(node(), command, kind.request(1, Duration.ofSeconds(1))));
 			assertThat(countWrites()).as("writes after %s", command).isNotEqualTo(before);
+		}
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void holderCanExtendAndReleaseOnFullServer(RequestKind kind) {
+		await(Votes.ask(node(), LockCommand.ACQUIRE, kind.request(1, TTL)));
+		this.jedis.configSet("maxmemory", "1");
+		try {
+			for (LockCommand command : List.of(LockCommand.EXTEND, LockCommand.RELEASE_LATER, LockCommand.RELEASE)) {
+				assertThat(await(Votes.ask(node(), command, kind.request(1, TTL)))).isInstanceOf(Vote.Granted.class);
+			}
+		}
+		finally {
+			this.jedis.configSet("maxmemory", "0");
 		}
 	}
 
@@ -148,23 +169,40 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 		own.close();
 	}
 
-	@Test
-	void treatsKeyOfAnotherTypeAsHeldByAnotherClient() {
-		LockRequest both = new LockRequest(List.of("a", "b"), "v1", TTL, 100);
-		assertThat(await(Votes.ask(node(), LockCommand.ACQUIRE, both))).isInstanceOf(Vote.Granted.class);
+	/**
+	 * The scores of the sorted sets look like times in the past and in the future, as
+	 * those of expired and of live readers do.
+	 */
+	@ParameterizedTest
+	@ValueSource(strings = { "HSET field value", "RPUSH element", "ZADD 1 1:first 2 0:second",
+			"ZADD -1 header 9000000000000 0:second" })
+	void noScriptChangesKeyOfApplication(String command) {
+		await(Votes.ask(node(), LockCommand.ACQUIRE, RequestKind.SEVERAL_RESOURCES.request(1, TTL)));
+		List<String> keys = List.of("redlock:a", "redlock:" + LockKeys.PROBE);
 		this.jedis.del("redlock:a");
-		this.jedis.hset("redlock:a", "field", "value");
-		Vote.Held held = new Vote.Held(Vote.Held.WITHOUT_EXPIRY, 0, "", "");
-		assertThat(await(Votes.ask(node(), LockCommand.ACQUIRE, request("v2", "a")))).isEqualTo(held);
-		assertThat(await(
-				Votes.ask(node(), LockCommand.ACQUIRE, new LockRequest(List.of("a"), "v2", TTL, LockRequest.NO_TOKEN))))
-			.isEqualTo(held);
-		assertThat(await(Votes.ask(node(), LockCommand.EXTEND, both))).isEqualTo(held);
-		assertThat(await(Votes.ask(node(), LockCommand.REPAIR, both))).isEqualTo(held);
-		assertThat(await(Votes.ask(node(), LockCommand.RELEASE_LATER, both))).isInstanceOf(Vote.Missing.class);
-		assertThat(await(Votes.ask(node(), LockCommand.RELEASE, both))).isInstanceOf(Vote.Missing.class);
+		keys.forEach((key) -> this.jedis.eval("redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))", List.of(key),
+				List.of(command.split(" "))));
+		byte[] content = this.jedis.dump("redlock:a");
+		List<LockRequest> requests = Stream.of(RequestKind.values()).map((kind) -> kind.request(1, TTL)).toList();
+		for (LockRequest request : requests) {
+			for (LockCommand each : List.of(LockCommand.ACQUIRE, LockCommand.EXTEND, LockCommand.REPAIR)) {
+				assertThat(await(Votes.ask(node(), each, request)))
+					.isEqualTo(new Vote.Held(Vote.Held.WITHOUT_EXPIRY, 0, "", ""));
+			}
+		}
+		for (LockCommand each : List.of(LockCommand.RELEASE_LATER, LockCommand.ROLLBACK, LockCommand.RELEASE)) {
+			assertThat(requests).allMatch((request) -> await(Votes.ask(node(), each, request)) instanceof Vote.Missing);
+		}
 		assertThat(valueOf("b")).isNull();
-		assertThat(this.jedis.hget("redlock:a", "field")).isEqualTo("value");
+		assertThat(await(Votes.ask(node(), LockCommand.PROBE, LockRequest.NOTHING))).isInstanceOf(Vote.Granted.class);
+		assertThat(keys).allMatch((key) -> this.jedis.pttl(key) == -1);
+
+		this.jedis.pexpire("redlock:a", TTL.toMillis());
+		Inspectable inspector = node().inspector();
+		List<Holder> holders = inspector.inspect("a").join().holders();
+		assertThat(holders).extracting(Holder::kind).containsExactly(Inspectable.Kind.FOREIGN);
+		assertThatThrownBy(inspector.revoke("a", holders)::join).hasMessageContaining("not that of a lock");
+		assertThat(keys).allSatisfy((key) -> assertThat(this.jedis.dump(key)).isEqualTo(content));
 	}
 
 	@ParameterizedTest

@@ -102,6 +102,14 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		this.lua.load(new TableLib());
 		LoadState.install(this.lua);
 		LuaC.install(this.lua);
+		// LuaJ ignores the precision of a format.
+		LuaValue format = this.lua.get("string").get("format");
+		this.lua.get("string").set("format", new VarArgFunction() {
+			@Override
+			public Varargs invoke(Varargs args) {
+				return format.invoke(valueOf(args.checkjstring(1).replace("%.0f", "%d")), args.subargs(2));
+			}
+		});
 		LuaTable redis = new LuaTable();
 		redis.set("call", new VarArgFunction() {
 			@Override

@@ -52,9 +52,8 @@ class CircularReferenceTests {
 		.withAllowCircularReferences(true);
 
 	static Stream<List<Class<?>>> unlockedCycles() {
-		return Stream.of(List.of(JobInCycle.class, Peer.class),
-				List.of(JobThatLooksItselfUp.class), List.of(ListenerInCycle.class),
-				List.of(RepeatedListenerInCycle.class));
+		return Stream.of(List.of(JobInCycle.class, Peer.class), List.of(JobThatLooksItselfUp.class),
+				List.of(ListenerInCycle.class), List.of(RepeatedListenerInCycle.class));
 	}
 
 	@ParameterizedTest
@@ -69,8 +68,8 @@ class CircularReferenceTests {
 	}
 
 	static Stream<List<Class<?>>> lockedJobs() {
-		return Stream.of(List.of(JobOutsideCycle.class, ServiceInCycle.class), List.of(JobInCycle.class, LazyPeer.class),
-				List.of(JobInCycle.class, ProviderPeer.class),
+		return Stream.of(List.of(JobOutsideCycle.class, ServiceInCycle.class),
+				List.of(JobInCycle.class, LazyPeer.class), List.of(JobInCycle.class, ProviderPeer.class),
 				// Spring completes the job before the peer, so the job keeps its proxy.
 				List.of(Peer.class, JobInCycle.class));
 	}

@@ -148,7 +148,7 @@ public abstract class LockNodeContract {
 		acquire(request("v2", 300, "b"));
 		release(request("v2", 300, "b"));
 		assertThat(acquire(request("v3", 200, "a", "b", "c"))).isEqualTo(new Vote.Stale(300));
-		assertThat(fencingCounterOf("a")).isEqualTo(100);
+		assertThat(List.of(fencingCounterOf("a"), fencingCounterOf("b"))).containsExactly(100L, 300L);
 		release(request("v3", 200, "a", "b", "c"));
 		assertThat(valueOf("a")).isNull();
 		assertThat(valueOf("c")).isNull();

@@ -406,15 +406,17 @@ class FairnessTests {
 	}
 
 	@Test
-	void clientUnsubscribesAfterLastWaiterHasFinished() {
-		use(this.one, WRITE, 5000);
-		advance(10);
-		use(this.two, WRITE, 0);
-		advance(4900);
-		assertThat(this.cluster.nodes()).allMatch((node) -> node.countSubscribers() == 1);
-		advance(20_000);
-		assertThat(this.cluster.nodes()).allMatch((node) -> node.countSubscribers() == 0);
-		assertThat(this.cluster.time().scheduled()).isZero();
+	void clientSubscribesOnlyWhileItHasWaiters() {
+		for (int i = 0; i < 2; i++) {
+			use(this.one, WRITE, 5000);
+			advance(10);
+			use(this.two, WRITE, 0);
+			advance(4900);
+			assertThat(this.cluster.nodes()).allMatch((node) -> node.countSubscribers() == 1);
+			advance(20_000);
+			assertThat(this.cluster.nodes()).allMatch((node) -> node.countSubscribers() == 0);
+			assertThat(this.cluster.time().scheduled()).isZero();
+		}
 	}
 
 	@Test
