@@ -311,8 +311,11 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 		 * Properties of the fencing table.
 		 *
 		 * @param enabled Whether to fence every read-write JDBC or JPA transaction under
-		 * an exclusive lock. Requires the table "redlock_fence" in the database of the
-		 * (primary) JDBC or JPA transaction manager.
+		 * an exclusive lock. Requires the fencing table in the database of the (primary)
+		 * JDBC or JPA transaction manager.
+		 * @param tableName Name of the fencing table, as "name" or "schema.name" with
+		 * unquoted identifiers. Must be the same on all instances, so stop all of them to
+		 * change it.
 		 * @param initializeSchema When to create the table at startup.
 		 * @param retention Time after which the row of a resource that has not been
 		 * locked again is deleted. This is the longest pause of a holder that fencing
@@ -321,7 +324,7 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 		 * schema of a locked transaction before that transaction begins. Must be
 		 * confirmed if the data source connects lazily and may route its connections.
 		 */
-		public record Jdbc(@DefaultValue("false") boolean enabled,
+		public record Jdbc(@DefaultValue("false") boolean enabled, @DefaultValue("redlock_fence") String tableName,
 				@DefaultValue("embedded") InitializeSchema initializeSchema, @DefaultValue("1d") Duration retention,
 				@DefaultValue("false") boolean routedBeforeTransaction) {
 		}

@@ -21,6 +21,7 @@ import io.github.redlock.internal.transaction.TransactionGuard;
 import io.github.redlock.internal.transaction.Warnings;
 import io.github.redlock.internal.transaction.fencing.FencingTable;
 import io.github.redlock.internal.transaction.fencing.FencingTableCleanup;
+import io.github.redlock.internal.transaction.fencing.FencingTableName;
 import io.github.redlock.internal.transaction.fencing.LazyRouting;
 import io.github.redlock.internal.transaction.fencing.ManagedDatabase;
 import io.github.redlock.internal.transaction.hibernate.HibernateSessions;
@@ -175,11 +176,12 @@ final class TransactionConfiguration {
 				ObjectProvider<PlatformTransactionManager> managers) {
 			Fencing fencing = Binder.get(environment).bindOrCreate("redlock.fencing", Fencing.class);
 			checkRetention(fencing.jdbc().retention());
+			FencingTableName name = new FencingTableName(fencing.jdbc().tableName());
 			DataSource dataSource = dataSource(managers);
 			if (!fencing.jdbc().routedBeforeTransaction()) {
 				rejectLazyRouting(managers, dataSource);
 			}
-			return FencingTable.open(dataSource, (embedded) -> switch (fencing.jdbc().initializeSchema()) {
+			return FencingTable.open(dataSource, name, (embedded) -> switch (fencing.jdbc().initializeSchema()) {
 				case ALWAYS -> true;
 				case EMBEDDED -> embedded;
 				case NEVER -> false;

@@ -8,12 +8,14 @@ package io.github.redlock.internal.transaction;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ThreadScopes;
+import io.github.redlock.internal.transaction.fencing.FencingTableName;
 import io.github.redlock.internal.transaction.fencing.ManagedDatabase;
 import org.jspecify.annotations.Nullable;
 
@@ -72,13 +74,13 @@ final class TransactionListener implements TransactionExecutionListener {
 		return !(manager instanceof AbstractPlatformTransactionManager) || manager.equals(this.owner);
 	}
 
-	/** Return whether a transaction that began now would use the fencing table. */
-	boolean isFencing() {
+	/** Return the fencing table that a transaction would use if it began now, if any. */
+	Optional<FencingTableName> fencingTableName() {
 		boolean neverSynchronized = this.owner instanceof AbstractPlatformTransactionManager base
 				&& base.getTransactionSynchronization() == AbstractPlatformTransactionManager.SYNCHRONIZATION_NEVER;
 		ManagedDatabase database = this.manager.obtain().database();
-		return !neverSynchronized && !ManagedDatabase.hidesConnection(this.owner) && database != null
-				&& database.fencingTable() != null;
+		return (neverSynchronized || ManagedDatabase.hidesConnection(this.owner) || database == null) ? Optional.empty()
+				: database.fencingTableName();
 	}
 
 	@Override

@@ -10,15 +10,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.transaction.fencing.FencingTableName;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -238,7 +241,7 @@ final class TransactionManagers {
 		});
 		List<String> fenced = managers.entrySet()
 			.stream()
-			.filter((entry) -> entry.getValue().isFenced())
+			.filter((entry) -> entry.getValue().fencingTableName().isPresent())
 			.map(Map.Entry::getKey)
 			.toList();
 		Set<String> others = new TreeSet<>(managers.keySet());
@@ -255,7 +258,14 @@ final class TransactionManagers {
 							+ " If several application contexts share that manager, set"
 							+ " redlock.fencing.jdbc.enabled=true in all of them, including the parent.");
 		}
-		logger.info("Under exclusive locks, the transactions of {} are fenced in the table redlock_fence{}", fenced,
+		// A manager that several contexts share uses the table of the first one.
+		String tables = managers.values()
+			.stream()
+			.flatMap((found) -> found.fencingTableName().stream())
+			.map(FencingTableName::value)
+			.distinct()
+			.collect(Collectors.joining(" or "));
+		logger.info("Under exclusive locks, the transactions of {} are fenced in the table {}{}", fenced, tables,
 				others.isEmpty() ? "" : ". The transaction managers " + others + " cannot use that table, or were not"
 						+ " checked because they are lazy, scoped or decorators");
 	}
@@ -273,8 +283,8 @@ final class TransactionManagers {
 				.anyMatch(TransactionListener.class::isInstance);
 		}
 
-		boolean isFenced() {
-			return hasListener() && this.listener.isFencing();
+		Optional<FencingTableName> fencingTableName() {
+			return hasListener() ? this.listener.fencingTableName() : Optional.empty();
 		}
 
 		void appendListener() {

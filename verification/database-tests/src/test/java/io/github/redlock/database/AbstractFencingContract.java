@@ -37,9 +37,14 @@ abstract class AbstractFencingContract extends AbstractDatabaseContract {
 			.properties(FENCED);
 	}
 
+	/** Return the name of the fencing table. */
+	String table() {
+		return "redlock_fence";
+	}
+
 	@BeforeEach
 	void startRival() {
-		this.admin.execute("DELETE FROM redlock_fence");
+		this.admin.execute("DELETE FROM " + table());
 		this.rival = newRival();
 	}
 

@@ -16,12 +16,14 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
+import ch.qos.logback.classic.Level;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.internal.transaction.fencing.FencingTable;
 import io.github.redlock.internal.transaction.fencing.FencingTableCleanup;
+import io.github.redlock.support.LogCapture;
 import org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +57,7 @@ import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.mockConstruction;
 import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.verifyNoInteractions;
 
 /** Tests the startup checks of the fencing table. */
 class FencingTableStartupIT {
@@ -89,7 +92,31 @@ class FencingTableStartupIT {
 	void doesNotCreateTableInOtherDatabaseByDefault(@TempDir Path directory) {
 		assertFails(this.runner.withPropertyValues("spring.datasource.url=jdbc:h2:" + directory.resolve("shop")),
 				"redlock_fence is missing", "classpath:io/github/redlock/jdbc/schema-h2.sql",
-				"initialize-schema=always");
+				"initialize-schema=always", "redlock.fencing.jdbc.table-name");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "Tokens", "_tokens_2", "PUBLIC.redlock_fence" })
+	void createsChecksAndReportsTableWithConfiguredName(String name) {
+		ApplicationContextRunner named = this.runner.withPropertyValues("redlock.fencing.jdbc.table-name=" + name);
+		assertFails(named.withPropertyValues("redlock.fencing.jdbc.initialize-schema=never"), name + " is missing");
+		assertThat(LogCapture.during(Level.INFO, () -> named.run((context) -> {
+			context.getBean(Redlock.class)
+				.run("a", (lock) -> runTwoTransactions(context.getBean(PlatformTransactionManager.class)));
+			assertThat(new JdbcTemplate(context.getBean(DataSource.class)).queryForList("SELECT * FROM " + name))
+				.hasSize(1);
+		}))).anyMatch((line) -> line.endsWith("are fenced in the table " + name));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", "a.b.c", ".a", "a.", "1a", "a.1b", "my-table", "my table", "\"a\"", "`a`", "a'", "ä" })
+	void rejectsTableNameThatIsNotPlainIdentifier(String name) {
+		DataSource unused = mock();
+		assertFails(
+				this.withoutDatabase.withBean(DataSourceTransactionManager.class, unused)
+					.withPropertyValues("redlock.fencing.jdbc.table-name=" + name),
+				"redlock.fencing.jdbc.table-name = '" + name + "'", "'schema.name'");
+		verifyNoInteractions(unused);
 	}
 
 	@Test

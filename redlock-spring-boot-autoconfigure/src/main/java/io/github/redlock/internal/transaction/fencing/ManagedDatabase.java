@@ -7,6 +7,7 @@ package io.github.redlock.internal.transaction.fencing;
 
 import java.sql.Connection;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 import javax.sql.DataSource;
@@ -99,6 +100,10 @@ public final class ManagedDatabase {
 	public @Nullable FencingTable fencingTable() {
 		FencingTable table = (this.table != null) ? this.table.get() : null;
 		return (table != null && isSame(table.dataSource(), this.dataSource)) ? table : null;
+	}
+
+	public Optional<FencingTableName> fencingTableName() {
+		return Optional.ofNullable(fencingTable()).map(FencingTable::name);
 	}
 
 	/**

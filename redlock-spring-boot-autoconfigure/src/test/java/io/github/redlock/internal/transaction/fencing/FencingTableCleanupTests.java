@@ -27,6 +27,12 @@ import static org.mockito.Mockito.spy;
  */
 class FencingTableCleanupTests {
 
+	private static final FencingStatements POSTGRESQL = new FencingStatements(FencingDialect.POSTGRESQL,
+			FencingTableName.DEFAULT);
+
+	private static final FencingStatements MYSQL = new FencingStatements(FencingDialect.MYSQL,
+			FencingTableName.DEFAULT);
+
 	@ParameterizedTest
 	@ValueSource(classes = { SQLException.class, InternalError.class })
 	void nextRunDeletesRowsAfterFailure(Class<? extends Throwable> failure) throws SQLException {
@@ -64,18 +70,18 @@ class FencingTableCleanupTests {
 			database.jdbc()
 				.batchUpdate("CREATE TABLE redlock_fence (resource_key VARCHAR(64), token BIGINT)",
 						"INSERT INTO redlock_fence VALUES ('c', 1), ('d', 5), ('a', 4), ('b', 1)");
-			assertThat(FencingDialect.POSTGRESQL.findOldKeys(database.jdbc(), 5, "a")).containsExactly("c", "a", "b");
-			assertThat(FencingDialect.MYSQL.findOldKeys(database.jdbc(), 5, "a")).containsExactly("b", "c");
+			assertThat(POSTGRESQL.findOldKeys(database.jdbc(), 5, "a")).containsExactly("c", "a", "b");
+			assertThat(MYSQL.findOldKeys(database.jdbc(), 5, "a")).containsExactly("b", "c");
 		}
 	}
 
 	@Test
 	void cleanupContinuesOnlyIfItCanFindOtherRows() {
-		int full = FencingDialect.KEYS_PER_SCAN;
-		assertThat(FencingDialect.POSTGRESQL.mayHaveMoreOldKeys(full, 1)).isTrue();
-		assertThat(FencingDialect.POSTGRESQL.mayHaveMoreOldKeys(full, 0)).isFalse();
-		assertThat(FencingDialect.POSTGRESQL.mayHaveMoreOldKeys(full - 1, full - 1)).isFalse();
-		assertThat(FencingDialect.MYSQL.mayHaveMoreOldKeys(100, 0)).isTrue();
+		int full = FencingStatements.KEYS_PER_SCAN;
+		assertThat(POSTGRESQL.mayHaveMoreOldKeys(full, 1)).isTrue();
+		assertThat(POSTGRESQL.mayHaveMoreOldKeys(full, 0)).isFalse();
+		assertThat(POSTGRESQL.mayHaveMoreOldKeys(full - 1, full - 1)).isFalse();
+		assertThat(MYSQL.mayHaveMoreOldKeys(100, 0)).isTrue();
 	}
 
 }

@@ -1,0 +1,170 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.fencing;
+
+import java.util.Collections;
+import java.util.List;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** The SQL for one {@link FencingTable}, in the dialect of its database. Immutable. */
+final class FencingStatements {
+
+	private static final String COLUMNS = " (resource_key, token, version)";
+
+	/**
+	 * The most keys that one scan of a PostgreSQL table returns. They take about 10 MB of
+	 * heap. Each scan can start at the first page again, so a smaller number would make a
+	 * large backlog expensive.
+	 */
+	static final int KEYS_PER_SCAN = 50_000;
+
+	/**
+	 * The most keys that one query in key order returns. The next query continues after
+	 * them.
+	 */
+	private static final int KEYS_PER_RANGE = 100;
+
+	final FencingDialect dialect;
+
+	final FencingTableName table;
+
+	/** Reads the row of a key. */
+	final String select;
+
+	/**
+	 * Reads and locks the row of a key. A plain query could take the transaction's
+	 * snapshot before the application's first query, and so hide later commits from it.
+	 */
+	final String selectForUpdate;
+
+	/**
+	 * Inserts or updates the row of a resource, and so locks it. An existing row keeps
+	 * the higher of its own token and the given token, and its version is incremented.
+	 * The parameters are the key, the token, and the token again. Each database uses its
+	 * own upsert, because an {@code UPDATE} followed by an {@code INSERT} deadlocks on
+	 * the gap locks of MySQL and MariaDB.
+	 */
+	final String upsert;
+
+	/**
+	 * The upsert for MySQL that stores a token and a given version. If the row already
+	 * has a higher token, the statement leaves the row unchanged.
+	 * @see #storeArguments
+	 */
+	final String storeUnlessStale;
+
+	/** Locks the row of a key on MySQL without changing it. */
+	final String lock;
+
+	/**
+	 * Identifies the table behind a connection. With a routing data source, two
+	 * connections can lead to different fencing tables.
+	 */
+	final String location;
+
+	/** Updates no row, but fails if the table is missing or not writable. */
+	final String check;
+
+	/** Deletes the row of a key. */
+	final String delete;
+
+	private final String oldKeys;
+
+	FencingStatements(FencingDialect dialect, FencingTableName table) {
+		this.dialect = dialect;
+		this.table = table;
+		this.select = select(table.value());
+		this.selectForUpdate = this.select + " FOR UPDATE";
+		this.upsert = upsert(dialect).formatted(table);
+		this.storeUnlessStale = "INSERT INTO " + table + COLUMNS + " VALUES (?, ?, ?) ON DUPLICATE KEY UPDATE"
+				+ " version = CASE WHEN token > ? THEN version ELSE ? END, token = GREATEST(token, ?)";
+		this.lock = "INSERT INTO " + table + COLUMNS + " VALUES (?, 0, 0) ON DUPLICATE KEY UPDATE version = version";
+		this.location = location(dialect, table);
+		this.check = "UPDATE " + table + " SET token = token, version = version WHERE resource_key = ''";
+		this.delete = "DELETE FROM " + table + " WHERE resource_key = ?";
+		this.oldKeys = "SELECT resource_key FROM " + table
+				+ (dialect.findsOldKeysInKeyOrder()
+						? " WHERE resource_key > ? AND token < ? ORDER BY resource_key LIMIT " + KEYS_PER_RANGE
+						: " WHERE token < ? LIMIT " + KEYS_PER_SCAN);
+	}
+
+	private static String select(String table) {
+		return "SELECT token, version FROM " + table + " WHERE resource_key = ?";
+	}
+
+	private static String upsert(FencingDialect dialect) {
+		return switch (dialect) {
+			case POSTGRESQL -> """
+					INSERT INTO %s AS f (resource_key, token, version) VALUES (?, ?, 1)
+					ON CONFLICT (resource_key) DO UPDATE SET token = GREATEST(f.token, ?), version = f.version + 1
+					RETURNING token, version""";
+			case MYSQL -> """
+					INSERT INTO %s (resource_key, token, version) VALUES (?, ?, 1)
+					ON DUPLICATE KEY UPDATE token = GREATEST(token, ?), version = version + 1""";
+			case H2 -> """
+					MERGE INTO %s f USING (VALUES (CAST(? AS VARCHAR(64)), CAST(? AS BIGINT))) n (resource_key, token)
+					ON f.resource_key = n.resource_key
+					WHEN MATCHED THEN UPDATE SET token = GREATEST(f.token, ?), version = f.version + 1
+					WHEN NOT MATCHED THEN INSERT (resource_key, token, version) VALUES (n.resource_key, n.token, 1)""";
+		};
+	}
+
+	/**
+	 * The selected schema counts only for an unqualified name. Otherwise, an inner
+	 * transaction of another tenant would take the shared table for another one, and wait
+	 * for the row that its own caller has locked.
+	 */
+	private static String location(FencingDialect dialect, FencingTableName table) {
+		String schema = table.isQualified() ? "" : ", " + dialect.currentSchema();
+		return switch (dialect) {
+			// The start time identifies the server. FOR UPDATE makes Pgpool-II send the
+			// query to the primary, because a standby would look like a different server.
+			case POSTGRESQL -> "SELECT CONCAT_WS(' ', EXTRACT(EPOCH FROM pg_postmaster_start_time()),"
+					+ " current_database(), to_regclass('" + table + "')::oid) FOR UPDATE";
+			case MYSQL -> "SELECT CONCAT_WS(' ', @@hostname, @@port" + schema + ")";
+			case H2 -> "SELECT CONCAT_WS(' ', DATABASE_PATH(), DATABASE()" + schema + ")";
+		};
+	}
+
+	static Object[] storeArguments(String key, long token, long version) {
+		return new Object[] { key, token, version, token, version, token };
+	}
+
+	/** Return {@link #selectForUpdate} for the unqualified table of the given schema. */
+	String selectForUpdateIn(String schema) {
+		return select(this.dialect.quote(schema) + "." + this.table) + " FOR UPDATE";
+	}
+
+	/**
+	 * Find some of the rows whose token is lower than the given one, without locking
+	 * them.
+	 * @param after the last key of the previous result, or an empty string
+	 */
+	List<String> findOldKeys(JdbcTemplate jdbc, long token, String after) {
+		Object[] arguments = this.dialect.findsOldKeysInKeyOrder() ? new Object[] { after, token }
+				: new Object[] { token };
+		return jdbc.query(this.oldKeys, (row, number) -> row.getString(1), arguments);
+	}
+
+	/**
+	 * Return whether to call {@link #findOldKeys} again, given the outcome of its last
+	 * result. If all rows of a scan were locked, the next scan could find the same ones.
+	 */
+	boolean mayHaveMoreOldKeys(int found, int deleted) {
+		return this.dialect.findsOldKeysInKeyOrder() ? found == KEYS_PER_RANGE : found == KEYS_PER_SCAN && deleted > 0;
+	}
+
+	/**
+	 * Return a query that locks the rows of some keys, if their tokens are below the
+	 * given one and no other transaction has locked them.
+	 */
+	String lockUnlocked(int keys, long token) {
+		return "SELECT resource_key FROM " + this.table + " WHERE token < " + token + " AND resource_key IN ("
+				+ String.join(", ", Collections.nCopies(keys, "?")) + ") FOR UPDATE SKIP LOCKED";
+	}
+
+}
