@@ -28,4 +28,14 @@ public final class LockContentionException extends LockNotAcquiredException {
 		super(resources, Reason.HELD, attempts, message, owner, cause);
 	}
 
+	/**
+	 * Create an exception that a mock can throw, for example to test an error response.
+	 * @param resource the resource that could not be locked, such as {@code order:42}
+	 * @return an exception without attempts, owner or cause
+	 */
+	public static LockContentionException forResource(String resource) {
+		return new LockContentionException(List.of(resource), List.of(),
+				"Could not lock [" + resource + "]: it is held by another caller", null, null);
+	}
+
 }

@@ -28,4 +28,15 @@ public final class NoQuorumException extends LockNotAcquiredException {
 		super(resources, reason, attempts, message, null, cause);
 	}
 
+	/**
+	 * Create an exception that a mock can throw, for example to test an error response.
+	 * @param resource the resource that could not be locked, such as {@code order:42}
+	 * @return an exception with the reason {@code NO_QUORUM}, and without attempts or
+	 * cause
+	 */
+	public static NoQuorumException forResource(String resource) {
+		return new NoQuorumException(List.of(resource), Reason.NO_QUORUM, List.of(),
+				"Could not lock [" + resource + "]: no quorum of nodes is available", null);
+	}
+
 }
