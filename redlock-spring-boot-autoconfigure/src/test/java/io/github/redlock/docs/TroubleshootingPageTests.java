@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Checks that the troubleshooting page quotes no message that the library lacks. */
+/**
+ * Checks that the troubleshooting page quotes no message that the library lacks, and that
+ * no message cites a page that the documentation lacks.
+ */
 class TroubleshootingPageTests {
 
 	private static final Document PAGE = Document.of("docs/operations/troubleshooting.md");
@@ -63,6 +66,22 @@ class TroubleshootingPageTests {
 			.filteredOn((phrase) -> allLiterals.stream().noneMatch((literal) -> literal.contains(phrase)))
 			.as("Phrases of %s that no message contains", PAGE)
 			.isEmpty();
+	}
+
+	/** A user of the jar does not have the files, so a message names a page's title. */
+	@Test
+	void messagesCiteOnlyTitlesOfExistingPages() {
+		Pattern citation = Pattern.compile("see ([^()]+) in the reference documentation");
+		List<String> titles = Document.userDocumentation()
+			.stream()
+			.map((page) -> page.lines().get(0).substring("# ".length()))
+			.toList();
+		assertThat(allLiterals).noneMatch((literal) -> literal.contains(".md") || literal.contains("docs/"))
+			.filteredOn((literal) -> literal.contains("reference documentation"))
+			.isNotEmpty()
+			.allSatisfy((literal) -> assertThat(citation.matcher(literal).results().map((match) -> match.group(1)))
+				.isNotEmpty()
+				.isSubsetOf(titles));
 	}
 
 	/** Return the parts between placeholders that have at least two words. */

@@ -178,7 +178,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 			}
 		},
 
-		PERMISSION_MISSING("grant the permissions") {
+		PERMISSION_MISSING("grant it (see Redis permissions") {
 			@Override
 			void begin(Jedis jedis, int otherPort) {
 				jedis.aclSetUser("default", "-pexpire");

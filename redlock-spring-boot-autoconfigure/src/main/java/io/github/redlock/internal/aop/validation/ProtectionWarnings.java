@@ -46,7 +46,8 @@ final class ProtectionWarnings {
 					+ " rolled back after a lost lock, and can lose updates. Move the lock annotation and @Transactional to a"
 					+ " blocking method of another bean, and call that method in withContext(Dispatchers.IO) or on"
 					+ " Schedulers.boundedElastic(). If the lock protects no JDBC or JPA data, set fenced = false"
-					+ " (see docs/guide/async.md)", new MethodDescription(method));
+					+ " (see Asynchronous and reactive code in the reference documentation)",
+					new MethodDescription(method));
 		}
 		if (isRunnerOrFunction(method.getReturnType()) && AnnotatedElementUtils.hasAnnotation(method, Bean.class)) {
 			logger.warn("{} locks only the creation of its bean, so the {} that it returns runs without the lock."

@@ -74,7 +74,8 @@ public final class StartupGate {
 		return this.conflict.getNow(Optional.empty())
 			.map((description) -> new RedlockConfigurationException(description + ".",
 					"Correct the node list, and add or remove only one node per rolling update. Before the next update, wait"
-							+ " until the locks of the old list have ended (see docs/operations/replacing-a-node.md). Give unrelated"
+							+ " until the locks of the old list have ended"
+							+ " (see Replacing a node in the reference documentation). Give unrelated"
 							+ " applications different key prefixes (redlock.key-prefix). To change the prefix or several nodes,"
 							+ " stop all instances first. To start anyway and accept two holders of a lock, set"
 							+ " redlock.on-conflicting-nodes=warn or call onConflictingNodes(WARN) on the builder."));

@@ -71,7 +71,7 @@ public final class Membership implements ActiveLocks.KeyListener {
 	 */
 	private static final String STALL_ADVICE = ". The nodes have not responded. If they are healthy, a bean probably"
 			+ " uses Redlock while it is created, and the connections are waiting for Spring's bean factory. Move that"
-			+ " call to an ApplicationRunner (see docs/operations/troubleshooting.md#the-startup-stalls)";
+			+ " call to an ApplicationRunner (see Troubleshooting in the reference documentation)";
 
 	private static final Logger logger = BackgroundLogger.of(Membership.class);
 

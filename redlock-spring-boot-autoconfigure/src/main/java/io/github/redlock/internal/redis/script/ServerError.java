@@ -46,7 +46,8 @@ public enum ServerError {
 	 * servers omit the {@code NOPERM} code, so the message text is matched as well.
 	 */
 	NOPERM("NOPERM|ACL failure|can't run this command", false,
-			"the Redis user lacks a required permission; grant the permissions listed in docs/reference/acl.md"),
+			"the Redis user lacks a required permission; grant it"
+					+ " (see Redis permissions in the reference documentation)"),
 
 	DENIED("DENIED|protected mode", false, "the server is in protected mode; configure authentication on the server"),
 
