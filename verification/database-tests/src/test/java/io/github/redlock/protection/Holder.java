@@ -28,59 +28,59 @@ import reactor.core.scheduler.Schedulers;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.scheduling.annotation.Async;
 
-/** The ways to hold a lock, which are the rows of the table in the transactions guide. */
+/** The ways to hold a lock, which the table in the transactions guide groups. */
 enum Holder {
 
-	BLOCKING("Annotated blocking method", "blocking"),
+	BLOCKING("an annotated blocking method", "blocking"),
 
-	ASYNC("Annotated `@Async` method", "async"),
+	ASYNC("`@Async`", "async"),
 
-	FUTURE_BODY("Annotated method that returns a future, in its body", "future"),
+	FUTURE_BODY("the body of a method that returns a future", "future"),
 
-	FUTURE_STAGE("Annotated method that returns a future, in a later stage", "future"),
+	FUTURE_STAGE("a later stage of a future", "future"),
 
-	MONO("Annotated method that returns a `Mono`", "mono"),
+	MONO("`Mono`", "mono"),
 
-	FLUX("Annotated method that returns a `Flux`", "flux"),
+	FLUX("`Flux`", "flux"),
 
-	PUBLISHER("Annotated method that returns a Reactor type as a `Publisher`", "publisher"),
+	PUBLISHER("`Publisher`", "publisher"),
 
-	SUSPENDING("Annotated suspending function", "suspending"),
+	SUSPENDING("suspending function", "suspending"),
 
-	FLOW("Annotated function that returns a Kotlin `Flow`", "flowing"),
+	FLOW("Kotlin `Flow`", "flowing"),
 
-	DEFERRED("Annotated function that returns a Kotlin `Deferred`", "deferred"),
+	DEFERRED("`Deferred`", "deferred"),
 
-	JDK_PUBLISHER("Annotated method that returns the JDK's `Flow.Publisher`", "jdkPublisher"),
+	JDK_PUBLISHER("`Flow.Publisher`", "jdkPublisher"),
 
-	RXJAVA("Annotated method that returns an RxJava type", "single"),
+	RXJAVA("RxJava", "single"),
 
-	USING("`run` or `using`", null),
+	USING("`using`", null),
 
-	USING_ASYNC_BODY("`usingAsync`, in its callback", null),
+	USING_ASYNC_BODY("`usingAsync`", null),
 
-	USING_ASYNC_STAGE("`usingAsync`, in a later stage", null),
+	USING_ASYNC_STAGE("a later stage of a future", null),
 
-	HANDLE("`LockHandle` from `acquire`", null),
+	HANDLE("`LockHandle`", null),
 
-	LOCK("`Lock` from `getLock`", null),
+	LOCK("`Lock`", null),
 
-	SPRING_INTEGRATION("Spring Integration adapter", null),
+	SPRING_INTEGRATION("Spring Integration", null),
 
-	SHEDLOCK("ShedLock adapter", null),
+	SHEDLOCK("ShedLock", null),
 
-	LEADER("Leader of an election", null);
+	LEADER("leader", null);
 
 	static final String RESOURCE = "account:1";
 
-	/** The first cell of the row. */
-	final String title;
+	/** The words that name this way in the first cell of its row. */
+	final String phrase;
 
 	/** The name of the annotated method, or {@code null} if there is none. */
 	final String method;
 
-	Holder(String title, String method) {
-		this.title = title;
+	Holder(String phrase, String method) {
+		this.phrase = phrase;
 		this.method = method;
 	}
 

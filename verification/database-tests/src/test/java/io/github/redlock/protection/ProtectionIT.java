@@ -86,9 +86,9 @@ class ProtectionIT {
 	private static final String FENCED = "Fenced";
 
 	@Test
-	void tableHasOneRowForEachHolder() throws IOException {
-		assertThat(table()).map((row) -> row.get(0))
-			.containsExactlyElementsOf(Stream.of(Holder.values()).map((holder) -> holder.title).toList());
+	void eachRowHasHolder() throws IOException {
+		List<List<String>> table = table();
+		assertThat(Holder.values()).extracting((holder) -> rowOf(holder, table)).hasSameElementsAs(table);
 	}
 
 	@Test
@@ -101,6 +101,12 @@ class ProtectionIT {
 				.extracting((method) -> advisor.attributes(method, Holder.Methods.class).get(0).kind())
 				.contains(ResultKind.values());
 		});
+	}
+
+	private static List<String> rowOf(Holder holder, List<List<String>> table) {
+		List<List<String>> rows = table.stream().filter((row) -> row.get(0).contains(holder.phrase)).toList();
+		assertThat(rows).as("the rows that name %s", holder).hasSize(1);
+		return rows.get(0);
 	}
 
 	private static List<List<String>> table() throws IOException {
@@ -188,7 +194,7 @@ class ProtectionIT {
 			else if (!cell.toString().equals(FENCED)) {
 				cell.add("no warning");
 			}
-			assertThat(cell).hasToString(table().get(holder.ordinal()).get(store.column));
+			assertThat(cell).hasToString(rowOf(holder, table()).get(store.column));
 		}
 
 		@ParameterizedTest
