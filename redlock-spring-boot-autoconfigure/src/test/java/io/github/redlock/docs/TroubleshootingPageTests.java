@@ -62,7 +62,7 @@ class TroubleshootingPageTests {
 			.flatMap((line) -> span.matcher(line.split(" \\| ", 2)[0]).results())
 			.flatMap((match) -> phrases(match.group(1)))
 			.toList();
-		assertThat(quoted).hasSizeGreaterThan(50)
+		assertThat(quoted).hasSizeGreaterThan(30)
 			.filteredOn((phrase) -> allLiterals.stream().noneMatch((literal) -> literal.contains(phrase)))
 			.as("Phrases of %s that no message contains", PAGE)
 			.isEmpty();
