@@ -15,7 +15,6 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.support.RedisServer;
-import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.MockConsumer;
@@ -26,10 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.context.annotation.Bean;
-import org.springframework.kafka.config.ShareKafkaListenerContainerFactory;
-import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.listener.ContainerProperties;
-import org.springframework.kafka.listener.DeadLetterPublishingRecoverer;
 import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.kafka.listener.KafkaMessageListenerContainer;
 import org.springframework.kafka.listener.MessageListener;
@@ -65,16 +61,6 @@ class KafkaRecipeIT extends AbstractMigrationIT {
 
 	private static boolean isLockFailure(Throwable error) {
 		return error != null && (error instanceof RedlockException || isLockFailure(error.getCause()));
-	}
-
-	/** This snippet is only compiled, because a share consumer needs a real broker. */
-	static void storeFailedRecords(ShareKafkaListenerContainerFactory<String, String> factory,
-			KafkaTemplate<?, ?> template) {
-		var deadLetters = new DeadLetterPublishingRecoverer(template);
-		factory.setShareConsumerRecordRecoverer((record, error) -> {
-			deadLetters.accept(record, error);
-			return AcknowledgeType.REJECT;
-		});
 	}
 
 	@ParameterizedTest
