@@ -18,6 +18,18 @@ import org.springframework.data.redis.connection.lettuce.LettuceClientConfigurat
  * <p>
  * The customizer is called after the properties have been applied, on an I/O thread, each
  * time a connection is opened. Implementations must be thread-safe.
+ * <p>
+ * The library overrides the following options:
+ * <ul>
+ * <li>{@code redlock.connect-timeout} also covers the TLS handshake, so the
+ * {@code handshakeTimeout} of {@code SslOptions} has no effect. For a standalone server,
+ * a {@code commandTimeout} replaces that property during the handshake, and zero is
+ * treated as 30 seconds.</li>
+ * <li>{@code autoReconnect} has no effect, because the library reconnects, so that it can
+ * check each new connection.</li>
+ * <li>Commands are always rejected while a connection is closed, because they could
+ * otherwise be sent after their caller has given up.</li>
+ * </ul>
  *
  * @since 1.0.0
  */
