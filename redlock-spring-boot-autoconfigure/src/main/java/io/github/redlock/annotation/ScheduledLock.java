@@ -67,7 +67,7 @@ public @interface ScheduledLock {
 
 	/**
 	 * The minimum time that the task stays locked, measured from its start, such as
-	 * {@code 1m}. It is required unless the method has only cron schedules. It must be
+	 * {@code 1m}. It is required unless the method has only cron schedules. It should be
 	 * shorter than the interval, and must not exceed {@link #maxHold()}. Any call during
 	 * that time is skipped, including a manual call or a retry.
 	 * <ul>
