@@ -84,6 +84,11 @@ class ScheduleChecksTests {
 		public void correct() {
 		}
 
+		@Scheduled(fixedDelay = 500)
+		@ScheduledLock(name = "outbox", holdAtLeast = "0")
+		public void poller() {
+		}
+
 	}
 
 }
