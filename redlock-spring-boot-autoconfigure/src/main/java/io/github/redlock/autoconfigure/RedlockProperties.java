@@ -319,7 +319,7 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 		 * @param initializeSchema When to create the table at startup.
 		 * @param retention Time after which the row of a resource that has not been
 		 * locked again is deleted. This is the longest pause of a holder that fencing
-		 * covers. Must be at least one minute.
+		 * covers. Must have a unit, and be at least one minute.
 		 * @param routedBeforeTransaction Whether the application chooses the database or
 		 * schema of a locked transaction before that transaction begins. Must be
 		 * confirmed if the data source connects lazily and may route its connections.

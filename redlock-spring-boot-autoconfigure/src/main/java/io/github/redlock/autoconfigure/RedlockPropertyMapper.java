@@ -170,6 +170,18 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 	}
 
 	/**
+	 * Reject a duration that is written as a number and was probably meant as seconds.
+	 */
+	static void checkUnit(Binder binder, ConfigurationPropertyName name, UnitRule rule) {
+		String text = binder.bind(name, Bindable.of(Object.class)).map(Object::toString).orElseGet(() -> "").trim();
+		if (text.matches("\\d{1,18}") && rule.needsUnit(Long.parseLong(text))) {
+			throw new RedlockConfigurationException(
+					name + " = " + text + " has no unit, so it would be read as milliseconds.",
+					"Add a unit: " + text + "s for seconds, or " + text + "ms for milliseconds.");
+		}
+	}
+
+	/**
 	 * The properties with a common prefix.
 	 *
 	 * @param prefix the prefix for messages
@@ -189,17 +201,7 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 		}
 
 		void map(String name, @Nullable Duration value, UnitRule rule, Consumer<Duration> setter) {
-			for (ConfigurationPropertyName spelling : this.spellings) {
-				String text = this.binder.bind(spelling.append(name), Bindable.of(Object.class))
-					.map(Object::toString)
-					.orElseGet(() -> "")
-					.trim();
-				if (text.matches("\\d{1,18}") && rule.needsUnit(Long.parseLong(text))) {
-					throw new RedlockConfigurationException(
-							spelling.append(name) + " = " + text + " has no unit, so it would be read as milliseconds.",
-							"Add a unit: " + text + "s for seconds, or " + text + "ms for milliseconds.");
-				}
-			}
+			this.spellings.forEach((spelling) -> checkUnit(this.binder, spelling.append(name), rule));
 			map(name, value, setter);
 		}
 

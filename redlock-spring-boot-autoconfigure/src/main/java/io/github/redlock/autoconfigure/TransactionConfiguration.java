@@ -16,6 +16,7 @@ import io.github.redlock.autoconfigure.RedlockProperties.Fencing;
 import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.client.memory.InMemoryNodes;
 import io.github.redlock.internal.core.concurrent.SystemTimeSource;
+import io.github.redlock.internal.core.options.LockRules.UnitRule;
 import io.github.redlock.internal.core.options.MessageValues;
 import io.github.redlock.internal.transaction.TransactionGuard;
 import io.github.redlock.internal.transaction.Warnings;
@@ -41,6 +42,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -174,8 +176,9 @@ final class TransactionConfiguration {
 		@DependsOnDatabaseInitialization
 		FencingTable distributedLockFencingTable(Environment environment,
 				ObjectProvider<PlatformTransactionManager> managers) {
-			Fencing fencing = Binder.get(environment).bindOrCreate("redlock.fencing", Fencing.class);
-			checkRetention(fencing.jdbc().retention());
+			Binder binder = Binder.get(environment);
+			Fencing fencing = binder.bindOrCreate("redlock.fencing", Fencing.class);
+			checkRetention(binder, fencing.jdbc().retention());
 			FencingTableName name = new FencingTableName(fencing.jdbc().tableName());
 			DataSource dataSource = dataSource(managers);
 			if (!fencing.jdbc().routedBeforeTransaction()) {
@@ -188,11 +191,12 @@ final class TransactionConfiguration {
 			});
 		}
 
-		private static void checkRetention(Duration retention) {
+		private static void checkRetention(Binder binder, Duration retention) {
+			ConfigurationPropertyName property = ConfigurationPropertyName.of("redlock.fencing.jdbc.retention");
+			RedlockPropertyMapper.checkUnit(binder, property, UnitRule.ALWAYS);
 			if (retention.compareTo(Duration.ofMinutes(1)) < 0) {
 				throw new RedlockConfigurationException(
-						"redlock.fencing.jdbc.retention = " + MessageValues.format(retention)
-								+ " is shorter than one minute.",
+						property + " = " + MessageValues.format(retention) + " is shorter than one minute.",
 						"Use a time that exceeds the longest pause of a holder, such as 1d.");
 			}
 		}

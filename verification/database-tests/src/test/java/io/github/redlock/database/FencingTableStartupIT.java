@@ -257,8 +257,15 @@ class FencingTableStartupIT {
 
 	@Test
 	void rejectsInvalidSettings() {
-		assertFails(this.runner.withPropertyValues("redlock.fencing.jdbc.retention=3600"),
+		assertFails(this.runner.withPropertyValues("redlock.fencing.jdbc.retention=59s"),
 				"redlock.fencing.jdbc.retention", "shorter than one minute");
+	}
+
+	/** One day in seconds would otherwise keep the rows for only 86 seconds. */
+	@Test
+	void rejectsRetentionWithoutUnit() {
+		assertFails(this.runner.withPropertyValues("redlock.fencing.jdbc.retention=86400"),
+				"redlock.fencing.jdbc.retention = 86400 has no unit");
 	}
 
 	@Test
