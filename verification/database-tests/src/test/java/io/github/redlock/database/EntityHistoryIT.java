@@ -9,21 +9,30 @@ import java.lang.ref.WeakReference;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 import io.github.redlock.support.LogCapture;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.Column;
+import jakarta.persistence.Embeddable;
+import jakarta.persistence.EmbeddedId;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.FetchType;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
+import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.MappedSuperclass;
 import jakarta.persistence.SecondaryTable;
+import org.hibernate.Hibernate;
+import org.hibernate.action.internal.EntityActionVetoException;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.event.spi.EventType;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +47,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.dao.OptimisticLockingFailureException;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -106,6 +116,54 @@ class EntityHistoryIT {
 
 	}
 
+	@Entity(name = "review")
+	static class Review {
+
+		@Id
+		long id;
+
+		@ManyToOne(fetch = FetchType.LAZY, cascade = CascadeType.ALL)
+		Article article;
+
+	}
+
+	/** A listener prevents its insert, so it needs no table. */
+	@Entity(name = "vetoed")
+	static class Vetoed extends Generated {
+
+	}
+
+	@Entity(name = "country")
+	static class Country {
+
+		@Id
+		long id;
+
+		@Column(unique = true)
+		String code;
+
+	}
+
+	/** Hibernate cannot hash its key if the country is a proxy. */
+	@Entity(name = "tax_rate")
+	static class TaxRate {
+
+		@EmbeddedId
+		Key id = new Key();
+
+		@Embeddable
+		static class Key {
+
+			@ManyToOne(fetch = FetchType.LAZY)
+			@JoinColumn(name = "code", referencedColumnName = "code")
+			Country country;
+
+			int kind;
+
+		}
+
+	}
+
 	abstract static class Contract extends AbstractDatabaseContract {
 
 		@Override
@@ -114,6 +172,9 @@ class EntityHistoryIT {
 			this.admin.batchUpdate("CREATE TABLE cart" + generated + "buyer_id BIGINT)",
 					"CREATE TABLE buyer" + generated + "latest_id BIGINT)",
 					"CREATE TABLE cart_line" + generated + "cart_id BIGINT NOT NULL)",
+					"CREATE TABLE country (id BIGINT PRIMARY KEY, code VARCHAR(2))",
+					"CREATE TABLE tax_rate (code VARCHAR(2), kind INT)",
+					"CREATE TABLE review (id BIGINT PRIMARY KEY, article_id BIGINT)",
 					"CREATE TABLE article (id BIGINT PRIMARY KEY, title VARCHAR(9))",
 					"CREATE TABLE article_stock (id BIGINT PRIMARY KEY, available INT)");
 			return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
@@ -190,7 +251,6 @@ class EntityHistoryIT {
 			entities().clear();
 		}
 
-		/** Among so many entities, some share the slot of their identity hash. */
 		@Test
 		void mergeOfEntitiesThatWereLoadedUnderLockNeverWarns() {
 			this.admin.batchUpdate("INSERT INTO article VALUES (?, 'old')",
@@ -203,6 +263,112 @@ class EntityHistoryIT {
 					detached.forEach(entities()::merge);
 				});
 			}))).isEmpty();
+		}
+
+		// A warning appears once for each method that merges, so no test shares one.
+
+		@Test
+		void mergeOfCopyDoesNotWarnIfRowWasReadInSameTransaction() {
+			assertThat(warningsUnderLock(() -> stock().transaction(() -> entities().merge(sell(find(1)))))).isEmpty();
+			assertThat(find(1).available).isEqualTo(9);
+		}
+
+		@Test
+		void mergeOfCopyDoesNotWarnIfRowWasReadEarlierUnderSameLock() {
+			assertThat(warningsUnderLock(() -> {
+				Article article = find(1);
+				stock().transaction(() -> entities().merge(sell(article)));
+			})).isEmpty();
+		}
+
+		@Test
+		void mergeOfCopyDoesNotWarnIfRowWasInsertedUnderLock() {
+			assertThat(warningsUnderLock(() -> {
+				insert(2);
+				stock().transaction(() -> entities().merge(sell(article(2))));
+			})).isEmpty();
+		}
+
+		/** The merge itself loads the row, which must not count as a read. */
+		@Test
+		void mergeOfCopyWarnsIfOnlyAnotherRowWasReadUnderLock() {
+			insert(2);
+			Article outdated = this.redlock.using("item", (lock) -> find(1));
+			assertThat(warningsUnderLock(() -> {
+				find(2);
+				stock().transaction(() -> entities().merge(sell(outdated)));
+			})).singleElement().asString().contains("was not loaded under the lock");
+		}
+
+		@Test
+		void mergeOfCopyDoesNotWarnIfWorkerHasInsertedRowDuringLock() {
+			assertThat(warningsUnderLock(() -> {
+				inBackground(() -> insert(2)).join();
+				stock().transaction(() -> entities().merge(sell(article(2))));
+			})).isEmpty();
+		}
+
+		/** The application never reads the lazy article. The first merge loads it. */
+		@Test
+		void resultOfMergeCanBeSavedAgainWithEntityThatMergeHasLoaded() {
+			this.admin.update("INSERT INTO review VALUES (1, 1)");
+			assertThat(warningsUnderLock(() -> {
+				AtomicReference<Review> review = new AtomicReference<>(entities().find(Review.class, 1L));
+				stock().transaction(() -> review.set(entities().merge(review.get())));
+				stock().transaction(() -> entities().merge(review.get()));
+			})).isEmpty();
+		}
+
+		@Test
+		void vetoedInsertWithIdentityKeyFailsOnlyWithHibernatesOwnException() {
+			sessions().getEventEngine()
+				.getListenerRegistry()
+				.appendListeners(EventType.PRE_INSERT, (event) -> event.getEntity() instanceof Vetoed);
+			assertThatExceptionOfType(EntityActionVetoException.class)
+				.isThrownBy(() -> stock().locked(() -> entities().persist(new Vetoed())));
+		}
+
+		@Test
+		void statelessSessionCanInsertKeyThatHibernateCannotHash() {
+			this.admin.update("INSERT INTO country VALUES (1, 'NZ')");
+			TaxRate rate = new TaxRate();
+			stock().transaction(() -> {
+				rate.id.country = entities().getReference(Country.class, 1L);
+				Hibernate.initialize(rate.id.country);
+			});
+			stock()
+				.lockedWithoutTransaction(() -> sessions().inStatelessTransaction((session) -> session.insert(rate)));
+			assertThat(this.admin.queryForList("SELECT * FROM tax_rate")).hasSize(1);
+		}
+
+		private SessionFactoryImplementor sessions() {
+			return entities().getEntityManagerFactory().unwrap(SessionFactoryImplementor.class);
+		}
+
+		private List<String> warningsUnderLock(Runnable work) {
+			return LogCapture.during(() -> this.redlock.run("item", (lock) -> work.run()));
+		}
+
+		private static Article article(long id) {
+			Article article = new Article();
+			article.id = id;
+			return article;
+		}
+
+		/** Return a changed copy, as a mapper from a domain object would. */
+		private static Article sell(Article article) {
+			Article copy = article(article.id);
+			copy.title = article.title;
+			copy.available = article.available - 1;
+			return copy;
+		}
+
+		private Article find(long id) {
+			return entities().find(Article.class, id);
+		}
+
+		private void insert(long id) {
+			stock().transaction(() -> entities().persist(article(id)));
 		}
 
 		private List<Article> findAll() {
