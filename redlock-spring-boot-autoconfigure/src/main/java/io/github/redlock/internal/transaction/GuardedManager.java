@@ -25,7 +25,7 @@ record GuardedManager(String description, @Nullable ManagedDatabase database, Wa
 	 */
 	static final GuardedManager UNKNOWN = new GuardedManager(
 			"an unknown transaction manager (one that is not a bean, or whose transaction has already completed;"
-					+ " in an after-commit listener, put REQUIRES_NEW on the locked method, and make the listener @Async"
+					+ " in an after-commit listener, give each transactional method REQUIRES_NEW, and make the listener @Async"
 					+ " if its second connection could exhaust the pool)",
 			null, Warnings.WITHOUT_CONTEXT);
 

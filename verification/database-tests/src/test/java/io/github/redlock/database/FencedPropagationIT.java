@@ -212,9 +212,11 @@ class FencedPropagationIT {
 
 					})));
 			assertThat(afterCommit.apply(stock()::read)).isEmpty();
+			assertThat(afterCommit.apply(() -> stock().newTransaction(stock()::sell))).as("after following the advice")
+				.isEmpty();
 			assertThat(afterCommit.apply(() -> stock().transaction(stock()::sell))).singleElement()
 				.asString()
-				.contains("REQUIRES_NEW");
+				.contains("give each transactional method REQUIRES_NEW");
 		}
 
 		@Test
