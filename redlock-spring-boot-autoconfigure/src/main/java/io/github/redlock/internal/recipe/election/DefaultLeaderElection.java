@@ -30,7 +30,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DefaultLeaderElection implements LeaderElection {
 
-	private static final Duration RETRY_DELAY = Duration.ofMillis(300);
+	/**
+	 * How often a waiting candidate polls. It waits for as long as the application runs,
+	 * so it polls less often than an ordinary waiter. That does not delay a takeover,
+	 * because the nodes announce a release, and a waiter retries when the holder's keys
+	 * expire. However, a lost notification costs up to this time, and so does each
+	 * crashed candidate that is still in the queue.
+	 */
+	private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
 	private final String name;
 
