@@ -14,7 +14,7 @@ package io.github.redlock;
 public enum NodeConflictPolicy {
 
 	/**
-	 * Fail the startup.
+	 * Fail the startup, unless a running instance already has the same list as this one.
 	 */
 	FAIL,
 

@@ -42,8 +42,8 @@ public record RedlockHealth(boolean up, Map<String, Object> details) {
 
 	/**
 	 * Probe each available node once and report the result. This method blocks for up to
-	 * approximately one command timeout.
-	 * @param redlock the instance to check; a proxy or a custom implementation is not
+	 * approximately one command timeout, or longer if a node has replicas.
+	 * @param redlock the instance to check; a mock or a custom implementation is not
 	 * probed, and its {@link Redlock#status() status} is reported instead
 	 * @return the current health
 	 */
@@ -107,7 +107,7 @@ public record RedlockHealth(boolean up, Map<String, Object> details) {
 		/** Some nodes are unavailable, but locks can still be acquired. */
 		DEGRADED,
 
-		/** Too few nodes are available to acquire or extend locks. */
+		/** Too few nodes are available to acquire locks. */
 		NO_QUORUM
 
 	}

@@ -6,8 +6,8 @@
 package io.github.redlock.event;
 
 /**
- * Published when too few nodes are available for a quorum. Locks cannot be acquired or
- * extended until a {@link QuorumRegainedEvent} follows.
+ * Published when too few nodes are available for a quorum. Locks cannot be acquired until
+ * a {@link QuorumRegainedEvent} follows, and held locks can expire in the meantime.
  *
  * @param nodeSet the name of the node set
  * @param availableNodes the number of available nodes
