@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
  * redlock.getSemaphore("partner", 5).run((permit) -> partner.call());
  * }</pre>
  * <p>
- * Each acquisition takes a separate permit, even if the calling thread already holds a
- * permit. A permit is represented by a {@link LockHandle}, which any thread can release.
- * The permit is renewed until it is released, and it expires after its TTL if the process
- * dies. Permits are granted in the order in which they were requested. They have no
- * fencing token, unless the semaphore has only one permit. Only the permit of a callback
- * is visible through {@link CurrentLock} and can be reentered.
+ * Each call of {@code acquire} or {@code tryAcquire} takes a separate permit, even if the
+ * calling thread already holds a permit. A permit is represented by a {@link LockHandle},
+ * which any thread can release. The permit is renewed until it is released, and it
+ * expires after its TTL if the process dies. Permits are granted in the order in which
+ * they were requested, except that an instance can pass a permit on among its own callers
+ * for up to 100ms. Permits have no fencing token, unless the semaphore has only one
+ * permit. Only the permit of a callback is visible through {@link CurrentLock} and can be
+ * reentered.
  * <p>
  * Instances are immutable and thread-safe.
  * <p>
@@ -37,7 +39,8 @@ public interface DistributedSemaphore {
 	/**
 	 * Acquire a permit. This method waits indefinitely, even during an outage, unless the
 	 * options of this semaphore specify a wait time or
-	 * {@link LockOptions.Builder#failFastAfter failFastAfter} is set.
+	 * {@link LockOptions.Builder#failFastAfter failFastAfter} is set. Inside a
+	 * transaction, the wait can end after one TTL, because it could be a deadlock.
 	 * @return the permit
 	 * @throws LockNotAcquiredException if the wait time elapses, the client is closed, or
 	 * the thread is interrupted, in which case its interrupt flag remains set
@@ -79,7 +82,10 @@ public interface DistributedSemaphore {
 
 	/**
 	 * Compute a result under a permit, which is released afterwards. This method waits
-	 * like {@link #acquire()}. A nested call on the same thread reenters the permit.
+	 * like {@link #acquire()}. A nested call on the same thread reenters the permit. If
+	 * the semaphore has only one permit, a caller's transaction
+	 * {@linkplain LockOptions.Builder#releaseAfterTransaction keeps} it like an ordinary
+	 * lock, so later calls in that transaction reenter it too.
 	 * @param callback the work
 	 * @param <T> the result type
 	 * @return the result of the callback
