@@ -59,7 +59,8 @@ public final class CurrentLock {
 	 * bypassed the proxy.
 	 * @param resources the resources, in the form {@code name:key}; if none are given,
 	 * any lock satisfies the assertion
-	 * @throws IllegalStateException if a resource is not locked or its lock was lost
+	 * @throws IllegalStateException if a resource is not locked or its lock is known to
+	 * be lost
 	 */
 	public static void assertLocked(String... resources) {
 		get();

@@ -24,8 +24,8 @@ import java.util.concurrent.locks.Lock;
  * </pre>
  * <p>
  * The lock is renewed until it is unlocked, and expires after its TTL if the process
- * dies. If it was lost in the meantime, {@code unlock()} throws a
- * {@link LockLostException}. Instances are thread-safe.
+ * dies. If it is known to be lost, {@code unlock()} throws a {@link LockLostException}.
+ * Instances are thread-safe.
  * <p>
  * With the fencing table, do not leave a fenced lock locked when a {@code REQUIRES_NEW}
  * or {@code NOT_SUPPORTED} method returns to a read-write transaction that does not hold
@@ -57,7 +57,8 @@ public interface DistributedReentrantLock extends Lock {
 	 * @param unit the unit of the lease
 	 * @throws IllegalArgumentException if the lease is not a valid TTL; nothing is locked
 	 * @throws LockNotAcquiredException if the wait has ended for a reason other than
-	 * contention; nothing is locked
+	 * contention, or has lasted as long as the lease inside a read-write transaction;
+	 * nothing is locked
 	 */
 	void lock(long leaseTime, TimeUnit unit);
 

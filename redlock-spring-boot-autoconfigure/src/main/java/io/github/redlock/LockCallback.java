@@ -19,7 +19,7 @@ public interface LockCallback<T extends @Nullable Object, X extends Throwable> {
 
 	/**
 	 * Run the critical section. The lock is released when this method returns or throws
-	 * an exception.
+	 * an exception, unless an outer call or the caller's transaction still needs it.
 	 * @param lock the held lock
 	 * @return the result
 	 * @throws X if the callback fails; the exception is propagated to the caller

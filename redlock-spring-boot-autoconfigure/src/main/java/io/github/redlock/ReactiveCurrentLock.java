@@ -45,7 +45,7 @@ public final class ReactiveCurrentLock {
 	 * @param resources the resources, in the form {@code name:key}; if none are given,
 	 * any lock satisfies the assertion
 	 * @return an empty {@code Mono} that fails with an {@link IllegalStateException} if a
-	 * resource is not locked or its lock was lost
+	 * resource is not locked or its lock is known to be lost
 	 */
 	public static Mono<Void> assertLocked(String... resources) {
 		return held().doOnNext((stack) -> stack.assertLocked(List.of(resources))).then();

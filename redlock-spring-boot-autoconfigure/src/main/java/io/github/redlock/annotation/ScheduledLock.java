@@ -69,7 +69,8 @@ public @interface ScheduledLock {
 	 * The minimum time that the task stays locked, measured from its start, such as
 	 * {@code 1m}. It is required unless the method has only cron schedules. It should be
 	 * shorter than the interval, and must not exceed {@link #maxHold()}. Any call during
-	 * that time is skipped, including a manual call or a retry.
+	 * that time is skipped, including a manual call or a retry. However, if the instance
+	 * crashes while running the task, the lock expires within its {@link #ttl() TTL}.
 	 * <ul>
 	 * <li>For a fixed rate or delay, use 95% of the interval, such as {@code 285s} for
 	 * five minutes. Each instance counts from its own startup, so with a much shorter

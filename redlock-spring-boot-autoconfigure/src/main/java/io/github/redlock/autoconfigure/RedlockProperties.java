@@ -164,7 +164,8 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 	 * @param waitTime Maximum time to wait for the lock. Does not apply to tryAcquire,
 	 * Lock objects and leader elections.
 	 * @param failFastAfter Duration of an outage after which calls fail immediately.
-	 * @param holdAtLeast Minimum time for which the resource stays locked.
+	 * @param holdAtLeast Minimum time for which the resource stays locked, unless the
+	 * lock is lost or its holder crashes.
 	 * @param maxHold Maximum time for which the lock can be held.
 	 * @param permits Number of permits. Only valid for a semaphore.
 	 * @param retry Retry settings.
@@ -310,9 +311,9 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 		/**
 		 * Properties of the fencing table.
 		 *
-		 * @param enabled Whether to fence every read-write JDBC or JPA transaction under
-		 * an exclusive lock. Requires the fencing table in the database of the (primary)
-		 * JDBC or JPA transaction manager.
+		 * @param enabled Whether to fence JDBC and JPA transactions with the fencing
+		 * table. Requires the fencing table in the database of the (primary) JDBC or JPA
+		 * transaction manager.
 		 * @param tableName Name of the fencing table, as "name" or "schema.name" with
 		 * unquoted identifiers. Must be the same on all instances, so stop all of them to
 		 * change it.
