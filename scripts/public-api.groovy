@@ -7,7 +7,7 @@ import japicmp.model.JApiChangeStatus
 def nameOnly = ~/.*AutoConfiguration|autoconfigure\.RedlockProperties/
 
 // These records can gain components.
-def growingRecords = ~/event\..*|LockInfo|RedlockStatus([$].*)?/
+def growingRecords = ~/event\..*|LockInfo/
 
 // Applications do not implement these interfaces, so they can gain methods.
 def growingInterfaces = ~/Redlock([$]Builder)?|LockHandle|LeaderElection|Distributed\w+|event\.RedlockEvent/

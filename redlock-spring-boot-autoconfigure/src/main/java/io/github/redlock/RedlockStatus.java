@@ -15,8 +15,9 @@ import java.util.OptionalLong;
  * contains the secret {@linkplain LockHandle#value() lock values}. To find the locks of
  * other instances, use {@link Redlock#findLocks}.
  * <p>
- * The constructors of this record and its nested records are not API, because a minor
- * release can add components.
+ * This record and its nested types are diagnostic. Log them, but do not base decisions on
+ * them, because their structure and contents can change in a minor release. The health
+ * details, the metrics and the actuator endpoint are stable, so use those for monitoring.
  *
  * @param name the name of the node set
  * @param quorum the number of nodes required for a quorum
