@@ -13,6 +13,14 @@ fail() {
 	exit 1
 }
 
+# reject_candidate <name of the text on standard input>
+# Joins the lines first, because a phrase can be wrapped.
+reject_candidate() {
+	local phrases pattern='is (a|the first) \[?release candidate|not published yet|are placeholders|placeholder group'
+	phrases=$(tr -s '[:space:]' ' ' | grep -oE "$pattern" | sort -u) || return 0
+	fail "$1 still describes an unpublished candidate: ${phrases//$'\n'/, }. Update it for $version."
+}
+
 (( $# == 1 )) || fail "Usage: scripts/bundle.sh TAG"
 ! grep -qE '<groupId>io\.github\.redlock<|github\.com[/:]redlock/' pom.xml ||
 	fail "The group and the URLs in pom.xml are placeholders, which cannot be published. Run scripts/set-namespace.sh."
@@ -20,6 +28,11 @@ version=$(./mvnw -q help:evaluate -Dexpression=project.version -DforceStdout)
 [[ $1 == "v$version" ]] || fail "The tag '$1' does not match the version $version. Use the tag v$version."
 notes=$(awk -v heading="## $version (" '/^## / { current = (index($0, heading) == 1); next } current' CHANGELOG.md)
 [[ $notes == *[![:space:]]* ]] || fail "CHANGELOG.md has no notes for $version. Add them under '## $version (<date>)'."
+if [[ $version != *-* ]]; then
+	reject_candidate "The section $version of CHANGELOG.md" <<< "$notes"
+	reject_candidate README.md < README.md
+	reject_candidate docs/guide/quick-start.md < docs/guide/quick-start.md
+fi
 repository=$(./mvnw -q help:evaluate -Dexpression=project.url -DforceStdout)
 
 rm -rf target/staging
