@@ -21,6 +21,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.scope.ThreadScopes;
 import io.github.redlock.internal.transaction.fencing.FencingTable;
+import io.github.redlock.internal.transaction.fencing.FencingTableName;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.FakeCluster;
@@ -63,7 +64,7 @@ class LeaseTransactionTests {
 	}
 
 	private void start(boolean fencingTable) {
-		FencingTable table = FencingTable.open(this.dataSource, (embedded) -> true);
+		FencingTable table = FencingTable.open(this.dataSource, FencingTableName.DEFAULT, (embedded) -> true);
 		this.manager = new DataSourceTransactionManager(this.dataSource);
 		new TransactionGuard(new Warnings(false), fencingTable ? () -> table : null, (resource) -> false)
 			.postProcessAfterInitialization(this.manager, "manager");

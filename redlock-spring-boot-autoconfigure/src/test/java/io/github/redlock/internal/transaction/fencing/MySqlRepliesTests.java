@@ -182,7 +182,7 @@ class MySqlRepliesTests {
 	}
 
 	private FencingTable open() {
-		return FencingTable.open(this.dataSource, (embedded) -> false);
+		return FencingTable.open(this.dataSource, FencingTableName.DEFAULT, (embedded) -> false);
 	}
 
 }

@@ -63,7 +63,7 @@ class PostgreSqlRepliesTests {
 		given(this.connection.createStatement()).willReturn(this.statement);
 		given(this.statement.executeQuery(any())).will((call) -> oneRow());
 		given(this.connection.prepareStatement(any()).executeQuery()).will((call) -> oneRow());
-		this.table = FencingTable.open(this.dataSource, (embedded) -> false);
+		this.table = FencingTable.open(this.dataSource, FencingTableName.DEFAULT, (embedded) -> false);
 	}
 
 	private static ResultSet oneRow() throws SQLException {
