@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests mutual exclusion between this library and node-redlock. These tests are skipped
- * unless the node-redlock packages are installed as described in CONTRIBUTING.md.
+ * unless its packages are installed as described in verification/long-checks.md.
  */
 class NodeRedlockIT {
 
