@@ -175,12 +175,10 @@ class JdbcIT {
 		}
 
 		@Test
-		void warnsAboutLockedMethodThatNeedsSecondConnection() {
+		void doesNotWarnAboutLockedMethodWithItsOwnTransaction() {
 			assertThat(
 					LogCapture.during(() -> stock().transaction(() -> stock().lockedInNewTransaction(stock()::sell))))
-				.singleElement()
-				.asString()
-				.contains("lockedInNewTransaction", "connection pool");
+				.isEmpty();
 		}
 
 	}
