@@ -48,11 +48,8 @@ import static org.mockito.Mockito.verifyNoInteractions;
 @DirtiesContext(classMode = ClassMode.AFTER_EACH_TEST_METHOD)
 class FencingTests {
 
-	@Autowired
-	private AccountService accounts;
-
 	@MockitoSpyBean
-	private AccountRepository repository;
+	private AccountService accounts;
 
 	@Autowired
 	private JdbcTemplate jdbc;
@@ -60,13 +57,13 @@ class FencingTests {
 	@Test
 	void rejectsFormerHolder() {
 		this.accounts.deposit(1, 100);
-		clearInvocations(this.repository);
+		clearInvocations(this.accounts);
 
 		// Tokens count microseconds, so this is the token of a holder one minute later.
 		this.jdbc.update("UPDATE redlock_fence SET token = token + 60000000");
 
 		assertThatThrownBy(() -> this.accounts.deposit(1, 100)).isInstanceOf(LockLostException.class);
-		verifyNoInteractions(this.repository);
+		verifyNoInteractions(this.accounts);
 	}
 
 	@AfterEach
@@ -94,11 +91,15 @@ class FencingTests {
 
 	}
 
+	/** Like many data access objects, this one also reads in a read-write transaction. */
+	@Transactional
 	interface AccountRepository extends JpaRepository<Account, Long> {
 
 	}
 
-	/** Lacks {@code @Transactional}, so only the transaction of the save is fenced. */
+	/**
+	 * Lacks {@code @Transactional}, so each call of the repository is fenced separately.
+	 */
 	static class AccountService {
 
 		@Autowired

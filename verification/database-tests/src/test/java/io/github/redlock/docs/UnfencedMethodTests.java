@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * Checks that the test from the testing guide fails for a method without
  * {@code @Transactional}. Such a method also throws a {@code LockLostException}, from the
- * repository's own transaction, but only after it has read the account.
+ * repository's own transaction, but only after its body has begun to run.
  */
 class UnfencedMethodTests extends FencingTests {
 
