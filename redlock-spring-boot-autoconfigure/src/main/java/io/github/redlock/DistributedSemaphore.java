@@ -91,7 +91,7 @@ public interface DistributedSemaphore {
 	 * @return the result of the callback
 	 * @throws LockNotAcquiredException if no permit was acquired; the callback did not
 	 * run
-	 * @throws LockLostException if the permit was lost while the callback ran
+	 * @throws LockLostException if the call detects that the permit was lost
 	 */
 	default <T extends @Nullable Object> T using(LockCallback<T, RuntimeException> callback) {
 		return usingChecked(callback);
