@@ -17,6 +17,7 @@ import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.internal.core.waiting.Handoff;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
+import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.Permits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -111,7 +112,7 @@ class HoldingRulesTests {
 		LockHandle lock = hold(this.options);
 		this.cluster.node(0).refuse(true);
 		this.cluster.node(1).refuse(true);
-		advance(lock.remainingValidity());
+		assertLossIsLogged(() -> advance(lock.remainingValidity()));
 		assertLost(lock);
 	}
 
@@ -133,7 +134,7 @@ class HoldingRulesTests {
 			LockHandle lock = hold(this.options);
 			advance(Duration.ofNanos(Handoff.MAX_NANOS));
 			LockHandle successor = letRivalHold(resource);
-			assertThat(lock.releaseAfter(Duration.ofSeconds(delaySeconds))).isFalse();
+			assertLossIsLogged(() -> assertThat(lock.releaseAfter(Duration.ofSeconds(delaySeconds))).isFalse());
 			advance(RENEWAL);
 			assertLost(lock);
 			assertThat(successor.release()).isTrue();
@@ -349,6 +350,10 @@ class HoldingRulesTests {
 		advance(Duration.ZERO);
 		assertThat(this.cluster.nodes())
 			.allSatisfy((node) -> assertThat(this.way.resources).map(node::ttlOf).containsOnly(Duration.ZERO));
+	}
+
+	private static void assertLossIsLogged(Runnable action) {
+		assertThat(LogCapture.during(action)).anyMatch((message) -> message.startsWith("Lost the lock"));
 	}
 
 	private static void assertLost(LockHandle lock) {

@@ -125,6 +125,24 @@ class FairnessTests {
 		assertThat(this.cluster.nodes()).noneMatch((node) -> node.hasQueue("a"));
 	}
 
+	/**
+	 * The first caller must wait, because only then does it reserve tokens for handoffs.
+	 */
+	@ParameterizedTest
+	@CsvSource({ "90, true", "110, false" })
+	void handoffsEndAfter100Milliseconds(long holdMillis, boolean handedOff) {
+		use(this.two, WRITE, 20);
+		advance(5);
+		CompletableFuture<LockHandle> first = this.one.acquireAsync(List.of("a"), WRITE.withTtl(TTL));
+		advance(5);
+		CompletableFuture<Long> next = use(this.one, WRITE, 0);
+		use(this.cluster.client(), WRITE, 50);
+		advance(15 + holdMillis);
+		first.getNow(null).releaseAsync();
+		advance(0);
+		assertThat(next.isDone()).isEqualTo(handedOff);
+	}
+
 	@Test
 	void workerWaitsForEachOtherWorkerOnlyOnce() {
 		List<Long> waits = new ArrayList<>();
