@@ -22,11 +22,17 @@ class MySqlUpsertTests extends MySqlUpsertContract {
 	@RegisterExtension
 	private final AutoCloseExtension opened = new AutoCloseExtension();
 
+	private final JdbcTemplate jdbc = this.opened.add(DatabaseServer.h2()).jdbc();
+
 	@Override
 	DataSource dataSource() {
-		JdbcTemplate jdbc = this.opened.add(DatabaseServer.h2()).jdbc();
-		jdbc.execute("SET MODE MySQL");
-		return jdbc.getDataSource();
+		this.jdbc.execute("SET MODE MySQL");
+		return this.jdbc.getDataSource();
+	}
+
+	@Override
+	JdbcTemplate rival() {
+		return this.jdbc;
 	}
 
 }
