@@ -17,7 +17,8 @@ import org.springframework.data.redis.connection.lettuce.LettuceClientConfigurat
  * </pre>
  * <p>
  * The customizer is called after the properties have been applied, on an I/O thread, each
- * time a connection is opened. Implementations must be thread-safe.
+ * time a connection is opened. It is not called if the library uses the application's own
+ * {@code RedisConnectionFactory}. Implementations must be thread-safe.
  * <p>
  * The library overrides the following options:
  * <ul>
@@ -29,6 +30,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceClientConfigurat
  * check each new connection.</li>
  * <li>Commands are always rejected while a connection is closed, because they could
  * otherwise be sent after their caller has given up.</li>
+ * <li>For Sentinel and Redis Cluster, the client name is always {@code redlock}.</li>
  * </ul>
  *
  * @since 1.0.0

@@ -46,7 +46,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param restartQuarantine Minimum uptime of a Redis server before it counts toward the
  * quorum. A server can lose its data in a restart, and this delay prevents it from
  * granting a lock that is still held. Must be at least the longest TTL in use. Set to 0
- * to disable the quarantine.
+ * to disable the quarantine. Has no effect on a Redis Cluster.
  * @param waitForReplicas Number of replicas that must acknowledge a lock before a node's
  * vote counts. By default, the replicas that are in sync must do so. Set to 0 to accept
  * that a failover can lose locks. If a server has no WAIT command, a higher value makes
@@ -211,7 +211,8 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 	 * a Redis Cluster.
 	 *
 	 * @param name Unique name of the node in logs, events and metrics. Defaults to
-	 * "host:port".
+	 * "host:port", preceded by the master name and "@" for Sentinel, or by "cluster@" for
+	 * a cluster.
 	 * @param host Redis server host. Cannot be combined with a URL.
 	 * @param port Redis server port. Defaults to 6379. Cannot be combined with a URL.
 	 * @param url Connection URL, such as "redis://user:password@host:port/database". Use
