@@ -193,12 +193,12 @@ final class TransactionConfiguration {
 
 		private static void checkRetention(Binder binder, Duration retention) {
 			ConfigurationPropertyName property = ConfigurationPropertyName.of("redlock.fencing.jdbc.retention");
-			RedlockPropertyMapper.checkUnit(binder, property, UnitRule.ALWAYS);
 			if (retention.compareTo(Duration.ofMinutes(1)) < 0) {
 				throw new RedlockConfigurationException(
 						property + " = " + MessageValues.format(retention) + " is shorter than one minute.",
 						"Use a time that exceeds the longest pause of a holder, such as 1d.");
 			}
+			RedlockPropertyMapper.checkUnit(binder, property, UnitRule.ALWAYS);
 		}
 
 		/**

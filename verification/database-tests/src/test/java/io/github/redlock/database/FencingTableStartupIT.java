@@ -268,6 +268,13 @@ class FencingTableStartupIT {
 				"redlock.fencing.jdbc.retention = 86400 has no unit");
 	}
 
+	/** The usual advice for a missing unit, 7s or 7ms, would be rejected as well. */
+	@Test
+	void reportsMinimumForSmallRetentionWithoutUnit() {
+		assertFails(this.runner.withPropertyValues("redlock.fencing.jdbc.retention=7"),
+				"redlock.fencing.jdbc.retention = 7ms is shorter than one minute");
+	}
+
 	@Test
 	void rejectsShardingSphereOnlyIfTableIsEnabled() throws SQLException {
 		DataSource sharded = mock(RETURNS_DEEP_STUBS);
