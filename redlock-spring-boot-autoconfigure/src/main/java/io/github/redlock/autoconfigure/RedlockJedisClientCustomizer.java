@@ -17,9 +17,9 @@ import redis.clients.jedis.DefaultJedisClientConfig;
  * </pre>
  * <p>
  * The customizer is called after the properties have been applied, on an I/O thread, each
- * time a connection is opened, including connections to Sentinels. It is not called if
- * the library uses the application's own {@code RedisConnectionFactory}. Implementations
- * must be thread-safe.
+ * time a connection is opened, including connections to Sentinels. It is not called for
+ * the application's own {@code RedisConnectionFactory}. Implementations must be
+ * thread-safe.
  *
  * @since 1.0.0
  */

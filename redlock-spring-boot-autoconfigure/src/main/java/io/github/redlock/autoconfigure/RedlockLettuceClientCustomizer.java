@@ -17,7 +17,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceClientConfigurat
  * </pre>
  * <p>
  * The customizer is called after the properties have been applied, on an I/O thread, each
- * time a connection is opened. It is not called if the library uses the application's own
+ * time a connection is opened. It is not called for the application's own
  * {@code RedisConnectionFactory}. Implementations must be thread-safe.
  * <p>
  * The library overrides the following options:

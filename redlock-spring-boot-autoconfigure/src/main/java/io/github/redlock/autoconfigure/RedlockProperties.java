@@ -35,11 +35,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * milliseconds.
  * @param driftFactor Fraction of the TTL that is reserved for clock drift, from 0 to 0.5.
  * @param waitTime Maximum time to wait for a lock. Takes precedence over the retry count.
- * Set to 0 for a single attempt.
+ * Set to 0 for a single attempt. Does not apply to leader elections.
  * @param failFastAfter Duration of an outage after which calls fail immediately instead
- * of using their wait time. By default, calls always use their wait time.
+ * of using their wait time. By default, calls always use their wait time. Does not apply
+ * to leader elections.
  * @param connectTimeout Time for which a server may stay silent while a connection is
- * opened. Applies separately to the socket and to each response of the handshake.
+ * opened. Applies separately to the socket and to each response of the handshake. The
+ * application's own connection factory for a standalone server uses its own timeouts
+ * instead.
  * @param commandTimeout Timeout for the response of a node. Should be much shorter than
  * the TTL. By default, 2s, but a set of three or more nodes gives up a connection on
  * which the server is silent after 1.2s.
@@ -53,8 +56,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * every lock fail.
  * @param replicaTimeout Timeout for the acknowledgment of a lock by the replicas of a
  * node. Applies in addition to the command timeout.
- * @param clientType Type of Redis client to use. By default, Jedis is used if it is on
- * the classpath, and Lettuce otherwise.
+ * @param clientType Type of Redis client to use for the listed nodes. By default, Jedis
+ * is used if it is on the classpath, and Lettuce otherwise.
  * @param ownerInValues Whether to include the application name, host name and process ID
  * in lock values, so that the holder of a lock can be identified.
  * @param lockEvents Whether to publish an application event for each acquisition,
@@ -66,7 +69,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param onConflictingNodes Action to take at startup when another running instance uses
  * an incompatible node list.
  * @param maxHold Maximum time for which a lock can be held. After this time, the lock is
- * no longer extended and is reported as lost. Unlimited by default.
+ * no longer extended and is reported as lost. Unlimited by default. Does not apply to
+ * leader elections.
  * @param locks Settings of individual locks, by annotation name, label or resource. Names
  * and labels match regardless of case, dashes and underscores, whereas resources must
  * match exactly. These settings take precedence over the options and annotation
@@ -163,10 +167,12 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 	 * @param ttl Time to live (TTL) of the lock.
 	 * @param waitTime Maximum time to wait for the lock. Does not apply to tryAcquire,
 	 * Lock objects and leader elections.
-	 * @param failFastAfter Duration of an outage after which calls fail immediately.
+	 * @param failFastAfter Duration of an outage after which calls fail immediately. Does
+	 * not apply to leader elections.
 	 * @param holdAtLeast Minimum time for which the resource stays locked, unless the
 	 * lock is lost or its holder crashes.
-	 * @param maxHold Maximum time for which the lock can be held.
+	 * @param maxHold Maximum time for which the lock can be held. Does not apply to
+	 * leader elections.
 	 * @param permits Number of permits. Only valid for a semaphore.
 	 * @param retry Retry settings.
 	 */
@@ -284,9 +290,11 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 	 *
 	 * @param count Number of retries after the first attempt when no wait time is set. If
 	 * a release notification triggers an early retry, the caller still keeps trying for
-	 * as long as the configured retries would have taken. Set to -1 for no limit.
+	 * as long as the configured retries would have taken. Set to -1 for no limit. Does
+	 * not apply to leader elections.
 	 * @param delay Delay between attempts. The delay is increased automatically while the
-	 * application is waiting for hundreds of resources.
+	 * application is waiting for hundreds of resources. Does not apply to leader
+	 * elections.
 	 * @param jitter Maximum random time that is added to or subtracted from each delay.
 	 */
 	public record Retry(@DefaultValue("3") int count, @DefaultValue("200ms") Duration delay,
