@@ -11,6 +11,7 @@ import redis.clients.jedis.providers.ConnectionProvider;
 
 import org.springframework.data.redis.connection.jedis.JedisClientConfigBuilderCustomizer;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisClientConfiguration.JedisClientConfigurationBuilder;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ClassUtils;
 
@@ -31,7 +32,18 @@ final class JedisCustomizers {
 	}
 
 	static JedisClientConfiguration config(JedisClientConfigBuilderCustomizer customizer) {
-		var builder = JedisClientConfiguration.builder();
+		return customize(JedisClientConfiguration.builder(), customizer);
+	}
+
+	/**
+	 * Create settings with a pool, which Spring Data Redis 3.5 does not use by default.
+	 */
+	static JedisClientConfiguration pooled(JedisClientConfigBuilderCustomizer customizer) {
+		return customize(JedisClientConfiguration.builder().usePooling().and(), customizer);
+	}
+
+	private static JedisClientConfiguration customize(JedisClientConfigurationBuilder builder,
+			JedisClientConfigBuilderCustomizer customizer) {
 		ReflectionTestUtils.invokeMethod(builder, CLIENT_CUSTOMIZER ? "customizeClientConfig" : "customize",
 				customizer);
 		return builder.build();

@@ -17,7 +17,6 @@ import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import io.github.redlock.internal.core.concurrent.DaemonThreads;
 import io.github.redlock.internal.core.concurrent.SystemTimeSource;
 import io.github.redlock.internal.redis.driver.DriverConnection;
-import io.github.redlock.internal.redis.driver.Purpose;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
 import io.github.redlock.internal.redis.script.Invocation;
@@ -35,14 +34,21 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 import org.springframework.data.redis.RedisConnectionFailureException;
+import org.springframework.data.redis.connection.DefaultMessage;
 
 /**
  * Pipelines scripts directly on a Jedis socket. One thread can write to the socket while
- * another thread reads from it, as in a Jedis subscriber. This class is loaded only if
- * Jedis is in use.
+ * another thread reads from it. This class is loaded only if Jedis is in use.
  * <p>
  * With {@link RedisClient}, the socket is borrowed from a pool for as long as replies are
- * outstanding.
+ * outstanding. A pooled socket on which a reply can still arrive is marked as broken
+ * before it is returned, so that the pool discards it. The application's next command
+ * would otherwise read that reply as its own. A subscription can always receive another
+ * message, so its socket is never reused.
+ * <p>
+ * This class does not use Jedis's own subscriber, which returns its socket to the pool
+ * even after an error. With an {@code AuthXManager}, that subscriber also keeps sending
+ * {@code AUTH} on the socket after the subscription has ended, and reads no reply.
  */
 final class JedisDriverConnection extends DriverConnection {
 
@@ -67,12 +73,9 @@ final class JedisDriverConnection extends DriverConnection {
 	@GuardedBy("this")
 	private int minReadTimeout;
 
-	private @Nullable JedisSubscriber subscriber;
-
 	/**
 	 * Create a connection.
-	 * @param nativeConnection a {@link Jedis} socket, a {@link RedisClient} or, for a
-	 * subscription only, any other Jedis client
+	 * @param nativeConnection a {@link Jedis} socket or a {@link RedisClient}
 	 */
 	JedisDriverConnection(String node, Object nativeConnection, Runnable disconnect, Runnable onClose) {
 		super(disconnect, onClose);
@@ -80,10 +83,10 @@ final class JedisDriverConnection extends DriverConnection {
 		this.nativeConnection = nativeConnection;
 	}
 
-	/** Return whether a native connection is a Jedis client that suits the purpose. */
-	static boolean supports(Object nativeConnection, Purpose purpose) {
+	/** Return whether a native connection is a Jedis client that reveals its sockets. */
+	static boolean supports(Object nativeConnection) {
 		// Compare the class name, because RedisClient was added in Jedis 7.2.
-		return purpose == Purpose.SUBSCRIPTION || nativeConnection instanceof Jedis
+		return nativeConnection instanceof Jedis
 				|| nativeConnection.getClass().getName().equals("redis.clients.jedis.RedisClient");
 	}
 
@@ -129,18 +132,37 @@ final class JedisDriverConnection extends DriverConnection {
 
 	@Override
 	public void listen(String channel, Listener listener) {
-		JedisSubscriber started = new JedisSubscriber(this.nativeConnection, listener);
-		DaemonThreads.create("redlock-notices-" + this.node, () -> {
-			started.read(channel);
-			super.close();
-		}).start();
-		// If the thread cannot be started, close() must release the connection itself.
-		this.subscriber = started;
+		// This batch never ends, so close() discards the socket, which ends the thread.
+		Connection socket = beginBatch();
+		socket.setTimeoutInfinite();
+		resubscribe(channel);
+		DaemonThreads.create("redlock-notices-" + this.node, () -> receive(socket, listener)).start();
+	}
+
+	private static void receive(Connection socket, Listener listener) {
+		try {
+			while (true) {
+				// A confirmation is [subscribe, channel, count], and a notification is
+				// [message, channel, text].
+				List<?> fields = (List<?>) socket.getUnflushedObject();
+				switch (QueryCall.text(fields.get(0))) {
+					case "subscribe" -> listener.onChannelSubscribed((byte[]) fields.get(1), (Long) fields.get(2));
+					case "message" ->
+						listener.onMessage(new DefaultMessage((byte[]) fields.get(1), (byte[]) fields.get(2)), null);
+					default -> logger.debug("Ignoring a message of type '{}'", QueryCall.text(fields.get(0)));
+				}
+			}
+		}
+		catch (RuntimeException ex) {
+			listener.onFailure(ex);
+		}
 	}
 
 	@Override
-	public void resubscribe(String channel) {
-		Objects.requireNonNull(this.subscriber).write((open) -> open.subscribe(LockKeys.bytes(channel)));
+	public synchronized void resubscribe(String channel) {
+		Connection socket = requireIntact(Objects.requireNonNull(this.loan).socket);
+		socket.sendCommand(Protocol.Command.SUBSCRIBE, LockKeys.bytes(channel));
+		flush(socket);
 	}
 
 	@Override
@@ -155,12 +177,7 @@ final class JedisDriverConnection extends DriverConnection {
 
 	@Override
 	public Supplier<List<?>> send(List<Invocation> batch, @Nullable Wait wait) {
-		Connection socket = beginBatch();
-		if (socket.isBroken()) {
-			// After a failure has closed a TLS socket, Jedis would silently open another
-			// one, without selecting the database.
-			throw new ConnectionFailure("the connection failed during an earlier request", null);
-		}
+		Connection socket = requireIntact(beginBatch());
 		for (Invocation invocation : batch) {
 			CommandArguments command = invocation.withSource
 					? new CommandArguments(Protocol.Command.EVAL).add(invocation.script.text())
@@ -175,9 +192,22 @@ final class JedisDriverConnection extends DriverConnection {
 			socket.sendCommand(
 					new CommandArguments(Protocol.Command.WAIT).add(wait.replicas()).add(wait.timeoutMillis()));
 		}
-		// Read zero replies, because Jedis has no public method that only flushes.
-		socket.getMany(0);
+		flush(socket);
 		return () -> read(socket, batch.size(), wait);
+	}
+
+	private static Connection requireIntact(Connection socket) {
+		if (socket.isBroken()) {
+			// After a failure has closed a TLS socket, Jedis would silently open another
+			// one, without authenticating or selecting the database.
+			throw new ConnectionFailure("the connection failed during an earlier request", null);
+		}
+		return socket;
+	}
+
+	/** Read zero replies, because Jedis has no public method that only flushes. */
+	private static void flush(Connection socket) {
+		socket.getMany(0);
 	}
 
 	/** Avoid the copy that Jedis makes of every other kind of argument. */
@@ -261,11 +291,6 @@ final class JedisDriverConnection extends DriverConnection {
 
 	@Override
 	public synchronized void close() {
-		if (this.subscriber != null) {
-			// The subscriber's thread closes the connection.
-			this.subscriber.stop();
-			return;
-		}
 		if (this.loan != null) {
 			// Replies are outstanding, so no pool may reuse the socket.
 			this.loan.socket.setBroken();

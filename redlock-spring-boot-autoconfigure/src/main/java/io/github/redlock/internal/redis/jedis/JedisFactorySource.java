@@ -16,6 +16,7 @@ import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.FactorySource;
 import io.github.redlock.internal.redis.driver.Purpose;
 import io.github.redlock.internal.redis.driver.ServerName;
+import io.github.redlock.internal.redis.script.ConnectionFailure;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -77,10 +78,10 @@ public final class JedisFactorySource extends FactorySource<JedisConnectionFacto
 
 	@Override
 	public DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
-		if (!isDedicated() && purpose == Purpose.SCRIPTS) {
+		if (!isDedicated()) {
 			if (factory().getClass() == JedisConnectionFactory.class) {
 				return JedisFactories.customizesClient(factory()) ? customizedSockets().open(node, readTimeout)
-						: openUnpooled(node, readTimeout);
+						: openUnpooled(node, purpose, readTimeout);
 			}
 			Optional<RedisClientSockets> current = JedisFactories.usesRedisClient(factory())
 					? RedisClientSockets.of(factory()) : Optional.empty();
@@ -96,12 +97,12 @@ public final class JedisFactorySource extends FactorySource<JedisConnectionFacto
 	 * pool can still lead to a former master. A subclass may open connections in its own
 	 * way, so its settings are not copied.
 	 */
-	private DriverConnection openUnpooled(String node, Duration readTimeout) {
+	private DriverConnection openUnpooled(String node, Purpose purpose, Duration readTimeout) {
 		ConnectionSource copy = dedicated(
 				JedisFactories.dedicatedCopy(factory(), Objects.requireNonNull(factory().getStandaloneConfiguration()),
 						null, factory().getClientConfiguration().getConnectTimeout()));
 		try {
-			return copy.open(node, Purpose.SCRIPTS, readTimeout);
+			return copy.open(node, purpose, readTimeout);
 		}
 		catch (RuntimeException ex) {
 			copy.release();
@@ -129,8 +130,16 @@ public final class JedisFactorySource extends FactorySource<JedisConnectionFacto
 		// Detect Jedis by the class of the native connection, which also works if the
 		// Spring Data Redis connection is wrapped in a decorator.
 		Object nativeConnection = connection.getNativeConnection();
-		if (!nativeConnection.getClass().getName().startsWith("redis.clients.")
-				|| !JedisDriverConnection.supports(nativeConnection, purpose)) {
+		if (!nativeConnection.getClass().getName().startsWith("redis.clients.")) {
+			return Optional.empty();
+		}
+		if (!JedisDriverConnection.supports(nativeConnection)) {
+			if (purpose == Purpose.SUBSCRIPTION) {
+				// Such a client, as for Sentinel, can subscribe only with Jedis's own
+				// subscriber, which can spoil a socket of the application's pool.
+				connection.close();
+				throw new ConnectionFailure("the application's Jedis client does not reveal its sockets", null);
+			}
 			return Optional.empty();
 		}
 		JedisDriverConnection jedis = new JedisDriverConnection(node, nativeConnection, connection::close,

@@ -69,8 +69,9 @@ public final class LettuceFactorySource extends FactorySource<LettuceConnectionF
 			return Optional.empty();
 		}
 		if (purpose == Purpose.SUBSCRIPTION) {
-			Runnable disconnect = LettuceDriverConnection.closeAction(source.factory(), lettuce);
-			return Optional.of(new SpringDataConnection(connection, disconnect, source::release));
+			LettuceConnection unpooled = LettuceFactories.withoutPool(source.factory(), lettuce);
+			Runnable disconnect = LettuceDriverConnection.closeAction(source.factory(), unpooled);
+			return Optional.of(new SpringDataConnection(unpooled, disconnect, source::release));
 		}
 		return Optional.of(new LettuceDriverConnection(source.factory(), source.isDedicated(), lettuce, readTimeout,
 				source::release));
