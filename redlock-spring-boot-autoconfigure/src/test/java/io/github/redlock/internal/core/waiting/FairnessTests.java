@@ -110,9 +110,16 @@ class FairnessTests {
 		return client.tryAcquire(List.of("a"), within(0, options).withTtl(TTL));
 	}
 
+	/**
+	 * Notifications alone would produce the order, because they wake only the first
+	 * waiter. If they are lost, all clients poll, and only the queue keeps them in order.
+	 */
 	@ParameterizedTest
-	@ValueSource(ints = { 1, 2 })
-	void clientsAreServedInOrderOfArrival(int permits) {
+	@CsvSource({ "1, true", "2, true", "1, false", "2, false" })
+	void clientsAreServedInOrderOfArrival(int permits, boolean notified) {
+		if (!notified) {
+			this.cluster.nodes().forEach(FakeLockNode::loseNotifications);
+		}
 		IntStream.range(0, permits).forEach((i) -> use(this.one, permits(permits), 100 + 5 * i));
 		List<Integer> order = new ArrayList<>();
 		for (int i = 0; i < 8; i++) {
@@ -120,8 +127,11 @@ class FairnessTests {
 			advance(10);
 			use(this.cluster.client(), permits(permits), 10).thenRun(() -> order.add(client));
 		}
-		advance(200);
-		assertThat(order).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
+		advance(notified ? 200 : 10_000);
+		// Two polling clients can have their turns for the two permits together.
+		int tolerance = notified ? 0 : permits - 1;
+		assertThat(order).hasSize(8)
+			.allMatch((client) -> order.indexOf(client) >= client - tolerance, "is not served before its turn");
 		assertThat(this.cluster.nodes()).noneMatch((node) -> node.hasQueue("a"));
 	}
 

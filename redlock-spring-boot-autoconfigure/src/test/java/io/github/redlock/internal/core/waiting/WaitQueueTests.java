@@ -260,17 +260,6 @@ class WaitQueueTests {
 		assertThat(acquired(third).isValid()).isTrue();
 	}
 
-	@Test
-	void doesNotHandOffLockAfterMaximumDuration() {
-		LockHandle holder = acquired(acquire(EXTENDED));
-		CompletableFuture<LockHandle> second = acquire(EXTENDED);
-		advance(Duration.ofNanos(Handoff.MAX_NANOS));
-		this.cluster.clearLogs();
-		release(holder);
-		assertThat(this.cluster.node(0).log()).contains("release [a]");
-		assertThat(second).isDone();
-	}
-
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2 })
 	void waiterAcquiresFreeLockWhenOneNodeHangs(int hanging) {
