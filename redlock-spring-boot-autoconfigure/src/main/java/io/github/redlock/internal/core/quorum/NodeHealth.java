@@ -280,7 +280,7 @@ public final class NodeHealth {
 		}
 		logUnavailable(failure, changed);
 		if (quorumLost) {
-			logger.error("{}. Locks cannot be acquired or extended until more nodes are available.", this.quorum);
+			logger.error("{}. Locks cannot be acquired until more nodes are available.", this.quorum);
 			int available = this.quorum.available.get();
 			this.events.fire(QuorumLostEvent.class, (set) -> new QuorumLostEvent(set, available, this.quorum.size));
 		}
