@@ -316,5 +316,68 @@
 				</dependency>
 			</dependencies>
 		</profile>
+		<!-- These optional modules could not be resolved in the versions that the two Spring Boot releases manage, so their
+		     rows use the preceding patch release. Delete each profile when its row moves to a later Spring Boot. -->
+		<profile>
+			<id>substitutes-4.0.11</id>
+			<activation>
+				<property>
+					<name>spring-boot.version</name>
+					<value>4.0.11</value>
+				</property>
+			</activation>
+			<dependencyManagement>
+				<dependencies>
+					<dependency>
+						<groupId>org.springframework</groupId>
+						<artifactId>spring-r2dbc</artifactId>
+						<version>7.0.11</version>
+					</dependency>
+					<dependency>
+						<groupId>org.springframework.boot</groupId>
+						<artifactId>spring-boot-docker-compose</artifactId>
+						<version>4.0.10</version>
+					</dependency>
+					<dependency>
+						<groupId>org.springframework.boot</groupId>
+						<artifactId>spring-boot-testcontainers</artifactId>
+						<version>4.0.10</version>
+					</dependency>
+				</dependencies>
+			</dependencyManagement>
+		</profile>
+		<profile>
+			<id>substitutes-4.1.4</id>
+			<activation>
+				<property>
+					<name>spring-boot.version</name>
+					<value>4.1.4</value>
+				</property>
+			</activation>
+			<dependencyManagement>
+				<dependencies>
+					<dependency>
+						<groupId>org.springframework</groupId>
+						<artifactId>spring-r2dbc</artifactId>
+						<version>7.0.11</version>
+					</dependency>
+					<dependency>
+						<groupId>org.springframework.boot</groupId>
+						<artifactId>spring-boot-docker-compose</artifactId>
+						<version>4.1.3</version>
+					</dependency>
+					<dependency>
+						<groupId>org.springframework.boot</groupId>
+						<artifactId>spring-boot-testcontainers</artifactId>
+						<version>4.1.3</version>
+					</dependency>
+					<dependency>
+						<groupId>org.springframework.integration</groupId>
+						<artifactId>spring-integration-core</artifactId>
+						<version>7.1.3</version>
+					</dependency>
+				</dependencies>
+			</dependencyManagement>
+		</profile>
 	</profiles>
 </project>

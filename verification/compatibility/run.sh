@@ -21,7 +21,7 @@ set -euo pipefail
 cd "$(dirname "$0")"
 
 filter=${1:-.}
-boots=(3.5.16 4.0.9 4.1.2 4.2.1)
+boots=(3.5.16 4.0.11 4.1.4 4.2.1)
 newest=4.2.1
 build_java=${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v javac)")")")}
 shopt -s nullglob
