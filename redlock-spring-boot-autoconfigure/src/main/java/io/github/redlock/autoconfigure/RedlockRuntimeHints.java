@@ -7,42 +7,106 @@ package io.github.redlock.autoconfigure;
 
 import java.util.List;
 
+import javax.net.ssl.SSLParameters;
+
+import io.github.redlock.RedlockStatus;
+import io.github.redlock.actuate.RedlockHealth;
 import io.github.redlock.internal.redis.driver.NodeDriver;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
 import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.MemberCategory;
+import org.springframework.aot.hint.ReflectionHints;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.TypeReference;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.scheduling.config.Task;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 
 /**
- * Registers the resources and reflection hints that a native image requires.
+ * Registers the hints that the library's own code needs in a native image. Those for the
+ * application's classes come from {@link LockedMethodAotProcessor}.
  */
 final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
+
+	/**
+	 * The classes by which the library detects optional libraries. An image reports a
+	 * class without a hint as absent, which would silently disable a safeguard such as
+	 * the guard of reactive transactions.
+	 */
+	private static final List<String> DETECTED_CLASSES = List.of(NodeDriver.JEDIS, NodeDriver.JEDIS_6,
+			"io.lettuce.core.RedisClient", "org.apache.commons.pool2.ObjectPool", DisplacedJedisCheck.REDIS_SESSIONS,
+			"reactor.core.publisher.Flux", "kotlinx.coroutines.reactor.MonoKt", "org.hibernate.Session",
+			"org.springframework.orm.jpa.EntityManagerHolder", "org.springframework.orm.jpa.JpaTransactionManager",
+			"org.postgresql.PGConnection",
+			"org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection",
+			"org.springframework.integration.support.locks.DistributedLock", RedisConnectionFactory.class.getName(),
+			RedlockBoot3HealthAutoConfiguration.CONNECTION_DETAILS);
 
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		hints.resources().registerPattern("io/github/redlock/internal/redis/script/*.lua");
 		hints.resources().registerPattern("io/github/redlock/jdbc/*.sql");
-		// These Jedis classes are looked up by name.
-		for (String name : List.of(NodeDriver.JEDIS, NodeDriver.JEDIS_6)) {
-			hints.reflection().registerTypeIfPresent(classLoader, name, (hint) -> {
-			});
+		for (String name : DETECTED_CLASSES) {
+			hints.reflection().registerTypeIfPresent(classLoader, name);
 		}
+		registerProperties(hints.reflection());
+		registerConnections(hints);
+		registerSpringInternals(hints.reflection());
+		registerHealth(hints, classLoader);
+	}
+
+	private static void registerProperties(ReflectionHints hints) {
+		// The check for unknown properties lists the components of these records.
+		new BindingReflectionHintsRegistrar().registerReflectionHints(hints, RedlockProperties.class);
+		// Spring Boot finds this method by reflection, to bind
+		// redlock.nodes=a:6379,b:6379.
+		hints.registerMethod(ClassUtils.getMethod(RedlockProperties.Node.class, "of", String.class),
+				ExecutableMode.INVOKE);
+	}
+
+	private static void registerConnections(RuntimeHints hints) {
 		// The settings for one server of an application's Jedis factory are a proxy.
 		TypeReference settings = TypeReference
 			.of("org.springframework.data.redis.connection.jedis.JedisClientConfiguration");
 		hints.proxies().registerJdkProxy(settings);
 		hints.reflection().registerType(settings, MemberCategory.INVOKE_PUBLIC_METHODS);
-		// Spring Boot finds this method by reflection, to bind
-		// redlock.nodes=a:6379,b:6379.
-		hints.reflection()
-			.registerMethod(ClassUtils.getMethod(RedlockProperties.Node.class, "of", String.class),
-					ExecutableMode.INVOKE);
-		// An observed cron task names this method if it cannot find its own.
-		hints.reflection().registerType(Runnable.class, MemberCategory.INVOKE_PUBLIC_METHODS);
+		// ServerName copies these settings as bean properties. Without the hint, the copy
+		// would lack all of them, including the verification of the host name.
+		hints.reflection().registerType(SSLParameters.class, MemberCategory.INVOKE_PUBLIC_METHODS);
+		// Jedis logs an error if it cannot read its version.
+		hints.resources().registerPattern("redis/clients/jedis/pom.properties");
+	}
+
+	private static void registerSpringInternals(ReflectionHints hints) {
+		// TransactionManagers reads these fields.
+		hints.registerType(TransactionTemplate.class, (type) -> type.withField("transactionManager"));
+		hints.registerType(AbstractPlatformTransactionManager.class,
+				(type) -> type.withField("transactionExecutionListeners"));
+		// ObservedCronTask unwraps a task, and names Runnable.run if it finds no method.
+		for (Class<?> wrapper : Task.class.getDeclaredClasses()) {
+			hints.registerType(wrapper, (type) -> type.withField("runnable"));
+		}
+		hints.registerType(Runnable.class, MemberCategory.INVOKE_PUBLIC_METHODS);
+	}
+
+	private static void registerHealth(RuntimeHints hints, @Nullable ClassLoader classLoader) {
+		// Jackson writes these values as health details.
+		new BindingReflectionHintsRegistrar().registerReflectionHints(hints.reflection(), RedlockHealth.class,
+				RedlockHealth.State.class, RedlockStatus.FailureReason.class);
+		// The health indicator for Spring Boot 3.5 is a proxy.
+		if (ClassUtils.isPresent(RedlockBoot3HealthAutoConfiguration.INDICATOR, classLoader)) {
+			TypeReference indicator = TypeReference.of(RedlockBoot3HealthAutoConfiguration.INDICATOR);
+			hints.proxies().registerJdkProxy(indicator);
+			hints.reflection().registerType(indicator, MemberCategory.INVOKE_PUBLIC_METHODS);
+			hints.reflection()
+				.registerType(TypeReference.of(RedlockBoot3HealthAutoConfiguration.BUILDER),
+						MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS, MemberCategory.INVOKE_PUBLIC_METHODS);
+		}
 	}
 
 }
