@@ -137,7 +137,7 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 		catch (InvalidKeyException ex) {
 			throw this.expression.invalidResult(ex.getMessage());
 		}
-		catch (RuntimeException ex) {
+		catch (RuntimeException | Error ex) {
 			throw this.expression.evaluationFailed(ex);
 		}
 	}
