@@ -53,3 +53,38 @@ jobs:
         run: bash .ci/run --fencing
       - if: runner.os != 'Linux'
         run: ./mvnw -ntp verify
+
+  native:
+    name: Native image (${{ matrix.stack }}, Spring Boot ${{ matrix.boot }})
+    # A release calls this workflow for a tag, and must not depend on an experimental feature.
+    if: github.event_name == 'push' && github.ref_type == 'branch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { stack: jdbc, boot: 3.5.16 }
+          - { stack: jdbc, boot: 4.2.1 }
+          - { stack: web, boot: 4.2.1 }
+    env:
+      STACK: ${{ matrix.stack }}
+      BOOT: ${{ matrix.boot }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: graalvm
+          java-version: 25
+          cache: maven
+      # The runner already has PostgreSQL and the MySQL client.
+      - name: Install the servers
+        run: |
+          "$CONDA/bin/conda" create --quiet --yes --prefix "$RUNNER_TEMP/mamba" --override-channels \
+            --channel conda-forge micromamba
+          PATH="$RUNNER_TEMP/mamba/bin:$PATH" scripts/servers.sh
+      - run: ./mvnw -ntp install -Dmaven.test.skip -pl redlock-spring-boot-starter -am
+      - run: verification/native/build.sh "$STACK" "$BOOT"
+      - run: verification/native/check.sh "$STACK" "$PWD/verification/native/target/$STACK-$BOOT/target/locks"

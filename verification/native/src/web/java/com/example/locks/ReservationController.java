@@ -1,0 +1,30 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package com.example.locks;
+
+import java.time.Duration;
+
+import io.github.redlock.ReactiveCurrentLock;
+import io.github.redlock.annotation.DistributedLock;
+import reactor.core.publisher.Mono;
+
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RestController;
+
+@RestController
+class ReservationController {
+
+	/** Return the resource, if its lock is still valid after a delay. */
+	@GetMapping("/seats/{seat}")
+	@DistributedLock(name = "seat", key = "#seat")
+	public Mono<String> reserve(@PathVariable String seat) {
+		return Mono.delay(Duration.ofMillis(100))
+			.then(ReactiveCurrentLock.get())
+			.map((lock) -> lock.isValid() ? lock.resources().get(0) : "invalid");
+	}
+
+}
