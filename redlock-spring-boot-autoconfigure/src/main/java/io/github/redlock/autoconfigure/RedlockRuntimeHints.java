@@ -100,9 +100,7 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 				RedlockHealth.State.class, RedlockStatus.FailureReason.class);
 		// The health indicator for Spring Boot 3.5 is a proxy.
 		if (ClassUtils.isPresent(RedlockBoot3HealthAutoConfiguration.INDICATOR, classLoader)) {
-			TypeReference indicator = TypeReference.of(RedlockBoot3HealthAutoConfiguration.INDICATOR);
-			hints.proxies().registerJdkProxy(indicator);
-			hints.reflection().registerType(indicator, MemberCategory.INVOKE_PUBLIC_METHODS);
+			hints.proxies().registerJdkProxy(TypeReference.of(RedlockBoot3HealthAutoConfiguration.INDICATOR));
 			hints.reflection()
 				.registerType(TypeReference.of(RedlockBoot3HealthAutoConfiguration.BUILDER),
 						MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS, MemberCategory.INVOKE_PUBLIC_METHODS);

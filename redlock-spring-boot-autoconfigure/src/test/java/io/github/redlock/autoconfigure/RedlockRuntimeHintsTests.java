@@ -99,7 +99,6 @@ class RedlockRuntimeHintsTests {
 		TypeReference indicator = TypeReference.of(RedlockBoot3HealthAutoConfiguration.INDICATOR);
 		assertThat(RuntimeHintsPredicates.proxies()
 			.forInterfaces(indicator)
-			.and(this.reflection.onType(indicator).withMemberCategory(MemberCategory.INVOKE_PUBLIC_METHODS))
 			.and(this.reflection.onType(TypeReference.of(RedlockBoot3HealthAutoConfiguration.BUILDER))
 				.withMemberCategories(MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS, MemberCategory.INVOKE_PUBLIC_METHODS)))
 			.accepts(hints(new StubClassLoader(indicator.getName())))

@@ -135,6 +135,14 @@ class OptionalIntegrationTests {
 	}
 
 	@Test
+	void springBoot3IndicatorOmitsDetailsOnRequest() throws Exception {
+		assumeTrue(isSpringBoot3());
+		Object indicator = this.context.getBean("redlockHealthIndicator");
+		assertThat(indicator.getClass().getMethod("getHealth", boolean.class).invoke(indicator, false))
+			.hasToString("UP {}");
+	}
+
+	@Test
 	void healthIsDownIfOneOfTwoNodeSetsIsDown() throws Exception {
 		this.context = this.shops.with("redlock.sets.billing.nodes=127.0.0.1:1").start(Desk.class);
 		HttpResponse<String> health = get("/actuator/health/redlock");
