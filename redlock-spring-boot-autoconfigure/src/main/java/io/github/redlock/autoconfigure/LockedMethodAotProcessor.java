@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import io.github.redlock.annotation.DistributedLock;
@@ -85,12 +86,18 @@ final class LockedMethodAotProcessor implements BeanFactoryInitializationAotProc
 
 	/**
 	 * The usual classes behind a collection or a map, which no scan can find. Do not add
-	 * those behind {@code List.of} or {@code Arrays.asList}. Any hint also reveals their
-	 * constructors, whose array parameters make Jackson fail for every such list that the
-	 * application serializes.
+	 * those behind {@code List.of}, {@code Set.of} or {@code Arrays.asList}. Any hint
+	 * also reveals their constructors, whose parameters of type {@code E[]} make Jackson
+	 * fail for every such collection that the application serializes.
 	 */
 	private static final List<Class<?>> JDK_COLLECTIONS = List.of(ArrayList.class, LinkedList.class, HashSet.class,
-			LinkedHashSet.class, TreeSet.class, HashMap.class, LinkedHashMap.class, TreeMap.class);
+			LinkedHashSet.class, TreeSet.class, HashMap.class, LinkedHashMap.class, TreeMap.class,
+			ConcurrentHashMap.class, Map.of().getClass(), Map.of(1, 1).getClass(), Collections.emptyList().getClass(),
+			Collections.emptySet().getClass(), Collections.emptyMap().getClass(),
+			Collections.singletonList(1).getClass(), Collections.singleton(1).getClass(),
+			Collections.singletonMap(1, 1).getClass(), Collections.unmodifiableList(new ArrayList<>()).getClass(),
+			Collections.unmodifiableSet(new HashSet<>()).getClass(),
+			Collections.unmodifiableMap(new HashMap<>()).getClass());
 
 	@Override
 	public BeanFactoryInitializationAotContribution processAheadOfTime(ConfigurableListableBeanFactory beanFactory) {

@@ -9,8 +9,12 @@ import java.lang.reflect.Method;
 import java.util.AbstractCollection;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
@@ -105,10 +109,18 @@ class LockedMethodAotProcessorTests {
 		assertThat(methods(Shop.Customer.class, "getAddress")).noneMatch((method) -> isInvocable(method, HINTS));
 	}
 
+	@Test
+	void registersCollectionsOfTheJdk() throws Exception {
+		for (Object each : List.of(new ArrayList<>(), new HashSet<>(), new ConcurrentHashMap<>(), Map.of(),
+				Map.of(1, 1), Collections.emptyList(), Collections.singleton(1),
+				Collections.unmodifiableList(new ArrayList<>()))) {
+			assertThat(each.getClass().getMethod("size")).matches((method) -> isInvocable(method, HINTS));
+		}
+	}
+
 	/** With such a hint, Jackson could no longer serialize these collections. */
 	@Test
 	void omitsCollectionsWithArrayConstructors() {
-		assertThat(methods(ArrayList.class, "size")).allMatch((method) -> isInvocable(method, HINTS));
 		assertThat(Stream.of(List.of(1, 2, 3), Set.of(1, 2, 3), Arrays.asList(1, 2, 3)))
 			.allMatch((each) -> HINTS.reflection().getTypeHint(each.getClass()) == null);
 	}

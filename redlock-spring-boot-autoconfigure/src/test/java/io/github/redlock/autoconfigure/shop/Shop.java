@@ -5,7 +5,9 @@
 
 package io.github.redlock.autoconfigure.shop;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongConsumer;
 
 import io.github.redlock.annotation.DistributedLock;
@@ -83,8 +85,8 @@ public final class Shop {
 		public void library(Envelope<Letter> envelope) {
 		}
 
-		@DistributedLock(key = "#ids.toString() + #ids.size()")
-		public void collection(List<Long> ids) {
+		@DistributedLock(key = "#ids.toString() + #ids.size() + #map.size()")
+		public void collection(Collection<Long> ids, Map<String, String> map) {
 		}
 
 		@DistributedLock(key = "${region}-#{#ticket.lockKey()}")
