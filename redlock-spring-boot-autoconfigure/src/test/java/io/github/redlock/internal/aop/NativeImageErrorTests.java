@@ -5,7 +5,11 @@
 
 package io.github.redlock.internal.aop;
 
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Set;
 import java.util.function.LongConsumer;
 
 import io.github.redlock.annotation.DistributedLock;
@@ -86,6 +90,21 @@ class NativeImageErrorTests {
 				.withMessageContaining(hint);
 			assertThatIllegalArgumentException().isThrownBy(() -> service.condition(Thread.State.NEW))
 				.withMessageContaining(hint);
+		});
+	}
+
+	@Test
+	void advisesCopyOfCollectionWhoseHintWouldBreakJackson() {
+		this.runner.run((context) -> {
+			Service service = context.getBean("declared", Service.class);
+			pretendNativeImage();
+			for (Object each : List.of(List.of(1), List.of(1, 2, 3), Set.of(1), Set.of(1, 2, 3), Arrays.asList(1, 2))) {
+				assertThatIllegalArgumentException().isThrownBy(() -> service.condition(each))
+					.withMessageContaining("new java.util.ArrayList(#ids)")
+					.withMessageNotContaining("@RegisterReflection");
+			}
+			assertThatIllegalArgumentException().isThrownBy(() -> service.condition(new ArrayDeque<>()))
+				.withMessageContaining("@RegisterReflection");
 		});
 	}
 
