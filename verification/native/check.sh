@@ -128,6 +128,7 @@ start_two elect
 check "a leader is elected" await printed 1 ELECTED
 if [[ $stack == web ]]; then
 	check "Mono over HTTP" responds seats/7 seat:7
+	check "collections over HTTP" responds hall '"front":{"number":1}'
 	check "health over HTTP" responds actuator/health/redlock '"state":"HEALTHY"'
 	check "metrics over HTTP" await responds actuator/metrics/redlock.hold '"COUNT"'
 	check "endpoint lists the election" responds actuator/redlock '"elections":[{"'

@@ -20,6 +20,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.NativeDetector;
+import org.springframework.core.annotation.AliasFor;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -66,8 +67,11 @@ class DeclarationChecks extends Checks {
 	}
 
 	@Retention(RetentionPolicy.RUNTIME)
-	@DistributedLock(name = "composed", key = "#id")
+	@DistributedLock(name = "composed")
 	@interface Composed {
+
+		@AliasFor(annotation = DistributedLock.class)
+		String[] key();
 
 	}
 
@@ -91,7 +95,7 @@ class DeclarationChecks extends Checks {
 		@Autowired
 		private Redlock redlock;
 
-		@Composed
+		@Composed(key = "#id")
 		public String composed(long id) {
 			return held();
 		}

@@ -6,6 +6,11 @@
 package com.example.locks;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 import io.github.redlock.ReactiveCurrentLock;
 import io.github.redlock.annotation.DistributedLock;
@@ -25,6 +30,19 @@ class ReservationController {
 		return Mono.delay(Duration.ofMillis(100))
 			.then(ReactiveCurrentLock.get())
 			.map((lock) -> lock.isValid() ? lock.resources().get(0) : "invalid");
+	}
+
+	/** Jackson cannot write these collections if a key has caused a harmful hint. */
+	@GetMapping("/hall")
+	public Hall hall() {
+		Row row = new Row(1);
+		return new Hall(Stream.of(row).toList(), Collections.singleton(row), Map.of("front", row, "back", row));
+	}
+
+	record Hall(List<Row> rows, Set<Row> free, Map<String, Row> named) {
+	}
+
+	record Row(int number) {
 	}
 
 }
