@@ -25,12 +25,12 @@ import org.springframework.util.ClassUtils;
  */
 final class JedisFactoryBackOff implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
-	private static final List<String> CAUSES = List.of(
+	static final List<String> CAUSES = List.of(
 			"org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration",
 			"org.apache.commons.pool2.ObjectPool", NodeDriver.JEDIS);
 
 	/** The copy of {@code org.json} in Spring Boot's test starter has no such class. */
-	private static final List<String> JSON_LIBRARIES = List.of("org.json.JSONPointer", "com.google.gson.Gson");
+	static final List<String> JSON_LIBRARIES = List.of("org.json.JSONPointer", "com.google.gson.Gson");
 
 	@Override
 	public void initialize(ConfigurableApplicationContext context) {

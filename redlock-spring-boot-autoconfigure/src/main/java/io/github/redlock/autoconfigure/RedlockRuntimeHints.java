@@ -51,8 +51,9 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		hints.resources().registerPattern("io/github/redlock/internal/redis/script/*.lua");
 		hints.resources().registerPattern("io/github/redlock/jdbc/*.sql");
-		for (String name : DETECTED_CLASSES) {
-			hints.reflection().registerTypeIfPresent(classLoader, name);
+		for (List<String> names : List.of(DETECTED_CLASSES, JedisFactoryBackOff.CAUSES,
+				JedisFactoryBackOff.JSON_LIBRARIES)) {
+			names.forEach((name) -> hints.reflection().registerTypeIfPresent(classLoader, name));
 		}
 		registerProperties(hints.reflection());
 		registerConnections(hints);

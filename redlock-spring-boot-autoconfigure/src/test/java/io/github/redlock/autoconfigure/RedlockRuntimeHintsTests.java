@@ -50,7 +50,9 @@ class RedlockRuntimeHintsTests {
 			"org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection",
 			"org.springframework.integration.support.locks.DistributedLock",
 			"org.springframework.data.redis.connection.RedisConnectionFactory",
-			"org.springframework.boot.autoconfigure.data.redis.RedisConnectionDetails" })
+			"org.springframework.boot.autoconfigure.data.redis.RedisConnectionDetails",
+			"org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration", "org.json.JSONPointer",
+			"com.google.gson.Gson" })
 	void registersClassThatRevealsLibrary(String name) {
 		assertThat(this.reflection.onType(TypeReference.of(name))).accepts(hints(new StubClassLoader(name)));
 	}
