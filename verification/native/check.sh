@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks an executable from build.sh on real servers, which this script starts. The stack "jdbc" uses three Redis nodes and
-# PostgreSQL, and the stack "web" one shared Redis and MySQL. Each check of two processes has a control without the lock.
+# PostgreSQL, and the stack "web" one shared Redis and MySQL. The counter and the cron job have a control without the lock.
 #
 # Usage:
 #   verification/native/check.sh jdbc|web <absolute path of the executable>

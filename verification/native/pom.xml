@@ -15,6 +15,7 @@
 
 	<properties>
 		<java.version>21</java.version>
+		<!-- The tested version. It also selects the reachability metadata of the drivers. -->
 		<native-build-tools-plugin.version>1.1.18</native-build-tools-plugin.version>
 	</properties>
 
