@@ -66,9 +66,10 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 
 	/**
 	 * Parse a key whose placeholders have been resolved.
+	 * @param classLoader the application's class loader
 	 * @throws io.github.redlock.RedlockConfigurationException if the key is invalid
 	 */
-	public static LockKeyExpression parse(String text, AnnotatedMethod method) {
+	public static LockKeyExpression parse(String text, AnnotatedMethod method, @Nullable ClassLoader classLoader) {
 		if (!StringUtils.hasText(text)) {
 			throw method.description().invalid("key", text, "is blank", "Specify a value or remove the attribute");
 		}
@@ -81,7 +82,7 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 						"starts with a parameter name but is literal text, so all calls would share one lock",
 						"Did you mean #" + text + "? To use the literal text, write '" + text + "' in single quotes");
 		}
-		LockExpression expression = LockExpression.parse("key", literal ? "'" + text + "'" : text, method);
+		LockExpression expression = LockExpression.parse("key", literal ? "'" + text + "'" : text, method, classLoader);
 		return new LockKeyExpression(expression, nullPattern(expression.node()));
 	}
 

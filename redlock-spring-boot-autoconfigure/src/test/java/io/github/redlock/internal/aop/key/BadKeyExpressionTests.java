@@ -102,7 +102,8 @@ class BadKeyExpressionTests {
 
 	private LockKeyExpression parse(String key) {
 		return LockKeyExpression.parse(key,
-				new AnnotatedMethod(this.method, this.method, new MethodDescription(this.method)));
+				new AnnotatedMethod(this.method, this.method, new MethodDescription(this.method)),
+				getClass().getClassLoader());
 	}
 
 	private static List<Object> arguments(FuzzInput garbage) {

@@ -1,0 +1,45 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.aop.key;
+
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.expression.PropertyAccessor;
+import org.springframework.expression.TypeLocator;
+import org.springframework.expression.spel.support.ReflectivePropertyAccessor;
+import org.springframework.expression.spel.support.StandardEvaluationContext;
+import org.springframework.expression.spel.support.StandardTypeLocator;
+
+/**
+ * Finds the classes and members that one expression names. All evaluations of the
+ * expression share these resolvers, which are thread-safe and remember what they have
+ * found. New ones would repeat each search, including its failed attempts.
+ */
+final class ExpressionResolvers {
+
+	private final TypeLocator types;
+
+	private final List<PropertyAccessor> properties = List.of(new ReflectivePropertyAccessor());
+
+	/**
+	 * Create resolvers that find classes with the application's class loader. SpEL's
+	 * default is the loader of the calling thread. On the common pool, that loader cannot
+	 * see into a packaged JAR. With DevTools, it finds a second copy of the class, so an
+	 * {@code instanceof} in a condition would be false, and the method would run
+	 * unlocked.
+	 */
+	ExpressionResolvers(@Nullable ClassLoader classLoader) {
+		this.types = new StandardTypeLocator(classLoader);
+	}
+
+	void applyTo(StandardEvaluationContext context) {
+		context.setTypeLocator(this.types);
+		context.setPropertyAccessors(this.properties);
+	}
+
+}
