@@ -7,6 +7,7 @@ package io.github.redlock.autoconfigure;
 
 import org.junit.jupiter.api.Test;
 
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -31,6 +32,14 @@ class RedlockBoot3HealthAutoConfigurationTests {
 		assertThat(this.beans.getBeanDefinitionNames()).containsExactly("redisHealthContributor");
 		adjustBeans(new MockEnvironment().withProperty("management.health.redlock.enabled", "false"));
 		assertThat(this.beans.getBeanDefinitionNames()).isEmpty();
+	}
+
+	@Test
+	void findsHealthClassesWithClassLoaderOfApplication() {
+		this.beans.setBeanClassLoader(new StubClassLoader(RedlockBoot3HealthAutoConfiguration.INDICATOR));
+		adjustBeans(new MockEnvironment());
+		assertThat(this.beans.getBean("&redlockHealthIndicator", FactoryBean.class).getObjectType().getName())
+			.isEqualTo(RedlockBoot3HealthAutoConfiguration.INDICATOR);
 	}
 
 	private void adjustBeans(MockEnvironment environment) {

@@ -47,7 +47,8 @@ public final class ConfiguredNodes {
 
 	/** Create an empty list whose connections use the default driver. */
 	public ConfiguredNodes(String property) {
-		this(property, () -> NodeDriver.useJedis(property, null) ? new JedisDriver() : new LettuceDriver());
+		this(property, () -> NodeDriver.useJedis(property, null, ConfiguredNodes.class.getClassLoader())
+				? new JedisDriver() : new LettuceDriver());
 	}
 
 	public ConfiguredNodes(String property, Supplier<NodeDriver> drivers) {

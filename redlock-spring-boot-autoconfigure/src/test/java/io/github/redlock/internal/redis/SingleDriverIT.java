@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.function.IntConsumer;
 
 import io.github.redlock.Redlock;
+import io.github.redlock.support.ContextClassLoader;
 import io.github.redlock.support.RedisServer;
 import org.aopalliance.intercept.Joinpoint;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -36,6 +37,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests each driver while the other is missing from the classpath. The JVM can load a
  * class merely to verify another, so the architecture tests cannot show this.
+ * <p>
+ * The thread's class loader sees neither driver, as on the common pool in a packaged JAR.
  */
 class SingleDriverIT {
 
@@ -51,16 +54,12 @@ class SingleDriverIT {
 			}
 		}
 		assertThat(classpath).hasSizeLessThan(entries.length);
-		ClassLoader original = Thread.currentThread().getContextClassLoader();
 		try (RedisServer server = new RedisServer();
 				URLClassLoader loader = new URLClassLoader(classpath.toArray(URL[]::new),
 						ClassLoader.getPlatformClassLoader())) {
-			Thread.currentThread().setContextClassLoader(loader);
 			Class<?> type = loader.loadClass(getClass().getName() + "$" + application);
-			BeanUtils.instantiateClass(type, IntConsumer.class).accept(server.port());
-		}
-		finally {
-			Thread.currentThread().setContextClassLoader(original);
+			ContextClassLoader
+				.outsideApplication(() -> BeanUtils.instantiateClass(type, IntConsumer.class).accept(server.port()));
 		}
 	}
 
@@ -87,7 +86,7 @@ class SingleDriverIT {
 		private static RedisConnectionFactory wrap(RedisConnectionFactory factory, MethodInterceptor interceptor) {
 			ProxyFactory proxy = new ProxyFactory(RedisConnectionFactory.class, interceptor);
 			proxy.setTarget(factory);
-			return (RedisConnectionFactory) proxy.getProxy();
+			return (RedisConnectionFactory) proxy.getProxy(Application.class.getClassLoader());
 		}
 
 		private static Object wrapConnection(MethodInvocation call) throws Throwable {

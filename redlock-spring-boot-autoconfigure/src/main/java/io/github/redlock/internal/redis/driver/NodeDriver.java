@@ -36,18 +36,19 @@ public interface NodeDriver {
 	 * @param property the name of the node list in messages
 	 * @param jedis whether Jedis or Lettuce was requested, or {@code null} to prefer
 	 * Jedis
+	 * @param classLoader the application's or the library's class loader
 	 * @throws RedlockConfigurationException if the library is missing or too old
 	 */
-	static boolean useJedis(String property, @Nullable Boolean jedis) {
-		boolean hasJedis = ClassUtils.isPresent(JEDIS, null);
-		boolean hasLettuce = ClassUtils.isPresent("io.lettuce.core.RedisClient", null);
+	static boolean useJedis(String property, @Nullable Boolean jedis, @Nullable ClassLoader classLoader) {
+		boolean hasJedis = ClassUtils.isPresent(JEDIS, classLoader);
+		boolean hasLettuce = ClassUtils.isPresent("io.lettuce.core.RedisClient", classLoader);
 		boolean useJedis = Objects.requireNonNullElse(jedis, hasJedis || !hasLettuce);
 		if (useJedis && !hasJedis) {
 			throw new RedlockConfigurationException(property + " is set, but Jedis is not on the classpath.",
 					"Add io.github.redlock:redlock-spring-boot-starter or redis.clients:jedis."
 							+ " If your Maven POM declares Jedis with the test scope, remove that scope, because it also applies to the starter's Jedis.");
 		}
-		if (useJedis && !ClassUtils.isPresent(JEDIS_6, null)) {
+		if (useJedis && !ClassUtils.isPresent(JEDIS_6, classLoader)) {
 			throw new RedlockConfigurationException(
 					property + " requires Jedis 6.0 or later, but an older version is on the classpath.",
 					"Upgrade redis.clients:jedis, or remove the setting that pins its version, such as jedis.version."
