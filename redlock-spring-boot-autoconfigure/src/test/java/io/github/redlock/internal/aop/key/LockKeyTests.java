@@ -254,6 +254,20 @@ class LockKeyTests {
 		});
 	}
 
+	static class NamedByMethod {
+
+		@DistributedLock(key = "#root.methodName + ':' + #id")
+		public List<String> pay(long id) {
+			return CurrentLock.get().resources();
+		}
+
+	}
+
+	@Test
+	void rootProvidesMethodName() {
+		with(NamedByMethod.class, (bean) -> assertThat(bean.pay(42)).containsExactly("pay:42"));
+	}
+
 	static class NestedConcatenation {
 
 		@DistributedLock(key = "('Order-' + #id).toUpperCase()")
