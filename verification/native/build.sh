@@ -27,5 +27,6 @@ cp -r src "$project"
 sed "0,/<version>.*</s//<version>$boot</" pom.xml > "$project/pom.xml"
 if [[ $boot == 3.* ]]; then
 	sed -i 's/boot.health.actuate.endpoint/boot.actuate.health/' "$project"/src/main/java/com/example/locks/LockChecks.java
+	sed -i 's/tools.jackson/com.fasterxml.jackson/' "$project"/src/main/java/com/example/locks/CollectionChecks.java
 fi
 "$root/mvnw" -ntp -f "$project" "-Dredlock.version=$version" "-P$stack" "$@"

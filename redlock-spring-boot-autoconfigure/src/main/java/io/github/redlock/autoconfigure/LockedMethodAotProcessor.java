@@ -29,6 +29,7 @@ import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.key.LockExpression;
 import io.github.redlock.internal.aop.key.LockKeyRoot;
+import io.github.redlock.internal.aop.key.Supertypes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +76,8 @@ import org.springframework.util.StringUtils;
  * {@code customer} and {@code id} from the syntax tree. It registers the members with
  * those names on the parameter types, and then on the types that those members return. An
  * image hides an overriding method that has no hint of its own, so the known subtypes of
- * each type are treated alike.
+ * each type are treated alike. Any other subtype is called through its
+ * {@link Supertypes}.
  * <p>
  * Applications on the JVM are also processed ahead of time, and need none of these hints.
  * A class or an expression that cannot be analyzed therefore never fails the build.
@@ -85,19 +87,17 @@ final class LockedMethodAotProcessor implements BeanFactoryInitializationAotProc
 	private static final Logger logger = LoggerFactory.getLogger(LockedMethodAotProcessor.class);
 
 	/**
-	 * The usual classes behind a collection or a map, which no scan can find. Do not add
-	 * those behind {@code List.of}, {@code Set.of} or {@code Arrays.asList}. Any hint
-	 * also reveals their constructors, whose parameters of type {@code E[]} make Jackson
-	 * fail for every such collection that the application serializes.
+	 * The usual public classes behind a collection or a map, which no scan can find. An
+	 * image often lists their methods, and those of supertypes such as
+	 * {@code AbstractList}, without being able to call them. The internal classes behind
+	 * {@code List.of}, {@code Set.of} or {@code Arrays.asList} are called through those
+	 * supertypes. Do not add them. Any hint also reveals their constructors, whose
+	 * parameters of type {@code E[]} make Jackson fail for every such collection that the
+	 * application serializes.
 	 */
 	private static final List<Class<?>> JDK_COLLECTIONS = List.of(ArrayList.class, LinkedList.class, HashSet.class,
 			LinkedHashSet.class, TreeSet.class, HashMap.class, LinkedHashMap.class, TreeMap.class,
-			ConcurrentHashMap.class, Map.of().getClass(), Map.of(1, 1).getClass(), Collections.emptyList().getClass(),
-			Collections.emptySet().getClass(), Collections.emptyMap().getClass(),
-			Collections.singletonList(1).getClass(), Collections.singleton(1).getClass(),
-			Collections.singletonMap(1, 1).getClass(), Collections.unmodifiableList(new ArrayList<>()).getClass(),
-			Collections.unmodifiableSet(new HashSet<>()).getClass(),
-			Collections.unmodifiableMap(new HashMap<>()).getClass());
+			ConcurrentHashMap.class);
 
 	@Override
 	public BeanFactoryInitializationAotContribution processAheadOfTime(ConfigurableListableBeanFactory beanFactory) {
@@ -272,11 +272,10 @@ final class LockedMethodAotProcessor implements BeanFactoryInitializationAotProc
 						? Stream.of(type.getRecordComponents()).map(RecordComponent::getAccessor) : Stream.empty();
 				Stream.concat(accessors, namedMethods(type)).forEach((method) -> {
 					registerMethod(method);
-					// SpEL calls a method of a non-public class through a public
-					// supertype.
-					registerMethod(ClassUtils.getPubliclyAccessibleMethodIfPossible(method, type));
 					register(ResolvableType.forMethodReturnType(method, type));
 				});
+				// A method of a hidden or non-public class is called through a supertype.
+				Supertypes.of(type).flatMap(this::namedMethods).forEach(this::registerMethod);
 				for (Field field : type.getFields()) {
 					if (this.names.contains(field.getName())) {
 						Registrar.this.hints.registerField(field);

@@ -7,9 +7,10 @@ package io.github.redlock.autoconfigure;
 
 import java.lang.reflect.Method;
 import java.util.AbstractCollection;
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.aot.generate.DefaultGenerationContext;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
@@ -109,13 +111,12 @@ class LockedMethodAotProcessorTests {
 		assertThat(methods(Shop.Customer.class, "getAddress")).noneMatch((method) -> isInvocable(method, HINTS));
 	}
 
-	@Test
-	void registersCollectionsOfTheJdk() throws Exception {
-		for (Object each : List.of(new ArrayList<>(), new HashSet<>(), new ConcurrentHashMap<>(), Map.of(),
-				Map.of(1, 1), Collections.emptyList(), Collections.singleton(1),
-				Collections.unmodifiableList(new ArrayList<>()))) {
-			assertThat(each.getClass().getMethod("size")).matches((method) -> isInvocable(method, HINTS));
-		}
+	/** The other collections of the JDK are called through these types. */
+	@ParameterizedTest
+	@ValueSource(classes = { ArrayList.class, HashSet.class, ConcurrentHashMap.class, Collection.class, List.class,
+			Set.class, Map.class, AbstractCollection.class, AbstractMap.class })
+	void registersUsualCollectionsWithTheirSupertypes(Class<?> type) throws Exception {
+		assertThat(type.getDeclaredMethod("size")).matches((method) -> isInvocable(method, HINTS));
 	}
 
 	/** With such a hint, Jackson could no longer serialize these collections. */

@@ -6,9 +6,6 @@
 package com.example.locks;
 
 import java.time.LocalDate;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -40,13 +37,9 @@ class KeyChecks extends Checks {
 		returns("UUID and enum", "k:00000000-0000-0001-0000-000000000002:DAYS",
 				() -> this.keys.joined(new UUID(1, 2), TimeUnit.DAYS));
 		returns("#ids", "k:1 k:2", () -> this.keys.many(List.of(1L, 2L)));
-		returns("#ids.toString()", "k:[1, 2, 3]", () -> this.keys.text(List.of(1L, 2L, 3L)));
-		returns("#ids.size() of an ArrayList", "k:1", () -> this.keys.size(new ArrayList<>(List.of(7L))));
-		returns("#ids.size() of a singleton", "k:1", () -> this.keys.size(Collections.singleton(7L)));
-		returns("size of a copy", "k:1", () -> this.keys.sizeOfCopy(List.of(7L)));
-		returns("#map.get('id')", "k:1", () -> this.keys.lookup(Map.of("id", "1")));
 		returns("#map['id']", "k:1", () -> this.keys.map(Map.of("id", "1")));
 		returns("#root", "k:root:Keys:t:1", () -> this.keys.root(new Argument(1)));
+		returns("#root.methodName", "k:methodName", this.keys::methodName);
 		returns("#order.id", "k:7", () -> this.keys.getter(new Order()));
 		returns("#order.id of a subclass", "k:8", () -> this.keys.getter(new RushOrder()));
 		returns("#invoice.customer.name", "k:ann", () -> this.keys.nested(new Invoice()));
@@ -68,8 +61,6 @@ class KeyChecks extends Checks {
 					() -> this.keys.object(new Unregistered(1)));
 			fails("#object as a record names the missing hint", "@RegisterReflection",
 					() -> this.keys.wholeObject(new Unregistered(1)));
-			fails("#ids.size() of an immutable list advises a copy", "call the method on a copy",
-					() -> this.keys.size(List.of(1L, 2L, 3L)));
 		}
 	}
 
@@ -91,26 +82,6 @@ class KeyChecks extends Checks {
 			return held();
 		}
 
-		@DistributedLock(name = "k", key = "#ids.toString()")
-		public String text(List<Long> ids) {
-			return held();
-		}
-
-		@DistributedLock(name = "k", key = "#ids.size()")
-		public String size(Collection<Long> ids) {
-			return held();
-		}
-
-		@DistributedLock(name = "k", key = "new java.util.ArrayList(#ids).size()")
-		public String sizeOfCopy(Collection<Long> ids) {
-			return held();
-		}
-
-		@DistributedLock(name = "k", key = "#map.get('id')")
-		public String lookup(Map<String, String> map) {
-			return held();
-		}
-
 		@DistributedLock(name = "k", key = "#map['id']")
 		public String map(Map<String, String> map) {
 			return held();
@@ -118,6 +89,11 @@ class KeyChecks extends Checks {
 
 		@DistributedLock(name = "k", key = "#{#root.method.name}:#{#root.targetClass.simpleName}:#{#root.target.tenant}:#{#root.args[0].id}")
 		public String root(Argument argument) {
+			return held();
+		}
+
+		@DistributedLock(name = "k", key = "#root.methodName")
+		public String methodName() {
 			return held();
 		}
 

@@ -94,13 +94,13 @@ class NativeImageErrorTests {
 	}
 
 	@Test
-	void advisesCopyOfCollectionWhoseHintWouldBreakJackson() {
+	void warnsAgainstHintThatWouldBreakJackson() {
 		this.runner.run((context) -> {
 			Service service = context.getBean("declared", Service.class);
 			pretendNativeImage();
 			for (Object each : List.of(List.of(1), List.of(1, 2, 3), Set.of(1), Set.of(1, 2, 3), Arrays.asList(1, 2))) {
 				assertThatIllegalArgumentException().isThrownBy(() -> service.condition(each))
-					.withMessageContaining("new java.util.ArrayList(#ids)")
+					.withMessageContainingAll("as a List or a Set", "Do not add a hint")
 					.withMessageNotContaining("@RegisterReflection");
 			}
 			assertThatIllegalArgumentException().isThrownBy(() -> service.condition(new ArrayDeque<>()))

@@ -9,8 +9,11 @@ import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.NativeDetector;
+import org.springframework.expression.MethodResolver;
 import org.springframework.expression.PropertyAccessor;
 import org.springframework.expression.TypeLocator;
+import org.springframework.expression.spel.support.ReflectiveMethodResolver;
 import org.springframework.expression.spel.support.ReflectivePropertyAccessor;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 import org.springframework.expression.spel.support.StandardTypeLocator;
@@ -24,7 +27,9 @@ final class ExpressionResolvers {
 
 	private final TypeLocator types;
 
-	private final List<PropertyAccessor> properties = List.of(new ReflectivePropertyAccessor());
+	private final List<PropertyAccessor> properties;
+
+	private final List<MethodResolver> methods;
 
 	/**
 	 * Create resolvers that find classes with the application's class loader. SpEL's
@@ -35,11 +40,15 @@ final class ExpressionResolvers {
 	 */
 	ExpressionResolvers(@Nullable ClassLoader classLoader) {
 		this.types = new StandardTypeLocator(classLoader);
+		boolean image = NativeDetector.inNativeImage();
+		this.properties = List.of(image ? new SupertypePropertyAccessor() : new ReflectivePropertyAccessor());
+		this.methods = List.of(image ? new SupertypeMethodResolver() : new ReflectiveMethodResolver());
 	}
 
 	void applyTo(StandardEvaluationContext context) {
 		context.setTypeLocator(this.types);
 		context.setPropertyAccessors(this.properties);
+		context.setMethodResolvers(this.methods);
 	}
 
 }
