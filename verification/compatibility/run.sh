@@ -90,7 +90,7 @@ JAVA_HOME=$build_java ../../mvnw "${maven[@]:1}" -q -f ../.. install -DskipTests
 
 # These checks do not depend on timing, so they use the processors while the other rows wait for their servers.
 declare -A side_effects
-for row in {"${boots[0]}","$newest"}\ {side-effects,displaced-jedis}; do
+for row in {"${boots[0]}","$newest"}\ {side-effects,side-effects-feign,displaced-jedis}; do
 	[[ $row =~ $filter ]] || continue
 	nice -n 19 side-effects/run.sh "${row#* }" "${row% *}" "${maven[@]}" &
 	side_effects[$row]=$!

@@ -7,6 +7,11 @@
 	<artifactId>side-effects</artifactId>
 	<version>1</version>
 
+	<properties>
+		<!-- The release train for the newest Spring Boot. run.sh selects the one for the oldest. -->
+		<spring-cloud.version>2026.0.0</spring-cloud.version>
+	</properties>
+
 	<dependencyManagement>
 		<dependencies>
 			<dependency>
@@ -139,6 +144,40 @@
 				<dependency>
 					<groupId>org.springframework.boot</groupId>
 					<artifactId>spring-boot-starter-kafka</artifactId>
+				</dependency>
+			</dependencies>
+		</profile>
+		<profile>
+			<id>feign</id>
+			<dependencyManagement>
+				<dependencies>
+					<dependency>
+						<groupId>org.springframework.cloud</groupId>
+						<artifactId>spring-cloud-dependencies</artifactId>
+						<version>${spring-cloud.version}</version>
+						<type>pom</type>
+						<scope>import</scope>
+					</dependency>
+				</dependencies>
+			</dependencyManagement>
+			<dependencies>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-starter-web</artifactId>
+				</dependency>
+				<dependency>
+					<groupId>org.springframework.cloud</groupId>
+					<artifactId>spring-cloud-starter-openfeign</artifactId>
+				</dependency>
+			</dependencies>
+		</profile>
+		<!-- The addition to feign that Spring Boot 4 needs together with the starter. -->
+		<profile>
+			<id>data-module</id>
+			<dependencies>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-data-commons</artifactId>
 				</dependency>
 			</dependencies>
 		</profile>

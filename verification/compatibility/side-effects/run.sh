@@ -2,9 +2,10 @@
 # Starts typical applications with and without the starter, and compares their beans, auto-configurations and warnings.
 # Fails on any difference that expected.txt does not list. ../run.sh calls this script after installing the starter.
 #
-# The suite "displaced-jedis" instead checks the application whose Jedis comes from another module.
+# The suite "side-effects-feign" compares a web application with a Feign client, including the parameters that its server
+# receives. The suite "displaced-jedis" instead checks the application whose Jedis comes from another module.
 #
-# Usage: run.sh <side-effects | displaced-jedis> <Spring Boot version> <Maven command>...
+# Usage: run.sh <side-effects | side-effects-feign | displaced-jedis> <Spring Boot version> <Maven command>...
 set -euo pipefail
 suite=$1 boot=$2
 shift 2
@@ -12,6 +13,7 @@ maven=("$@")
 here=$(dirname "$0")
 out=$(realpath -m "$here/../target/side-effects/$boot")
 version=$(sed -n 's:.*<redlock.version>\(.*\)<.*:\1:p' "$here/../pom.xml")
+sources=("$here/Probe.java")
 mkdir -p "$out"
 
 # facts <profiles> [argument]...
@@ -20,7 +22,7 @@ facts() {
 	MAVEN_OPTS=-XX:TieredStopAtLevel=1 "${maven[@]}" -q -f "$here" -P "$1" -Dspring-boot.version="$boot" \
 		-Dredlock.version="$version" org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath \
 		-Dmdep.outputFile="$file.classpath"
-	javac -proc:none -cp "$(< "$file.classpath")" -d "$file.classes" "$here/Probe.java"
+	javac -proc:none -cp "$(< "$file.classpath")" -d "$file.classes" "${sources[@]}"
 	# The node is never contacted successfully, so the library's own log is turned off.
 	java -XX:TieredStopAtLevel=1 -cp "$file.classes:$(< "$file.classpath")" com.example.Probe --redlock.nodes=127.0.0.1:1 \
 		"${@:2}" --spring.main.banner-mode=off --logging.level.root=warn --logging.level.io.github.redlock=off \
@@ -49,8 +51,41 @@ expect_refusal() {
 	fi
 }
 
+# expect_parameters <profiles> <parameters> <meaning of a difference> [argument]...
+expect_parameters() {
+	if ! facts "$1" "${@:4}" || ! grep -qxF "server received $2" "$out/$1.txt"; then
+		echo "$boot $1: the server did not receive $2. $3 See $out/$1.txt"
+		failed=1
+	fi
+}
+
+# Checks that each documented fix is still needed, and that together they restore the application.
+check_feign() {
+	local added=starter parameters='{customer=ann, limit=10}'
+	local web=(--spring.main.sources=com.example.FeignProbe --server.address=127.0.0.1 --server.port=0)
+	cp "$here/FeignProbe.java" "$out"
+	sources+=("$out/FeignProbe.java")
+	if [[ $boot == 3.* ]]; then
+		maven+=(-Dspring-cloud.version=2025.0.0)
+		sed -i 's/org.springframework.cloud.openfeign.support/feign.querymap/; s/SpringField/Field/' "$out/FeignProbe.java"
+	else
+		expect_refusal feign,starter 'spring-boot-data-commons.*FieldQueryMapEncoder' "${web[@]}"
+		if grep -q '^server received' "$out/feign,starter.txt"; then
+			echo "OpenFeign no longer needs spring-boot-data-commons. Update the documents and FeignEncoderFailureAnalyzer."
+		fi
+		added+=,data-module
+	fi
+	expect_parameters feign "$parameters" 'This application has no starter, so the probe is broken.' "${web[@]}"
+	expect_parameters "feign,$added" '{}' \
+		'If it received the parameters, OpenFeign no longer needs a FieldQueryMapEncoder, so update the documents.' "${web[@]}"
+	compare feign "$added" "${web[@]}" --field-encoder=true
+	grep -qxF "server received $parameters" "$out/feign,$added.txt"
+}
+
 failed=0
-if [[ $suite == displaced-jedis ]]; then
+if [[ $suite == side-effects-feign ]]; then
+	check_feign
+elif [[ $suite == displaced-jedis ]]; then
 	address=--spring.data.redis.port=1
 	expect_refusal indirect-jedis,starter 'Caches would not be stored in Redis' $address
 	expect_refusal indirect-jedis,sessions,starter 'Sessions would not be stored in Redis' $address

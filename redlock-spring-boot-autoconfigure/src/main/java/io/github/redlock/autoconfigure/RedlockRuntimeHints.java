@@ -45,14 +45,14 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 			"org.postgresql.PGConnection",
 			"org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection",
 			"org.springframework.integration.support.locks.DistributedLock", RedisConnectionFactory.class.getName(),
-			RedlockBoot3HealthAutoConfiguration.CONNECTION_DETAILS);
+			RedlockBoot3HealthAutoConfiguration.CONNECTION_DETAILS, FeignEncoderFailureAnalyzer.PAGEABLE);
 
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		hints.resources().registerPattern("io/github/redlock/internal/redis/script/*.lua");
 		hints.resources().registerPattern("io/github/redlock/jdbc/*.sql");
 		for (List<String> names : List.of(DETECTED_CLASSES, JedisFactoryBackOff.CAUSES,
-				JedisFactoryBackOff.JSON_LIBRARIES)) {
+				JedisFactoryBackOff.JSON_LIBRARIES, FeignEncoderFailureAnalyzer.WEB_PROPERTIES)) {
 			names.forEach((name) -> hints.reflection().registerTypeIfPresent(classLoader, name));
 		}
 		registerProperties(hints.reflection());

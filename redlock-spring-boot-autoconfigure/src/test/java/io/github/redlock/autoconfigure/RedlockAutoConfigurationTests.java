@@ -161,9 +161,10 @@ class RedlockAutoConfigurationTests {
 	}
 
 	@Test
-	void failureAnalyzerIsRegistered() {
+	void failureAnalyzersAreRegistered() {
 		assertThat(SpringFactoriesLoader.forDefaultResourceLocation()
 			.load(FailureAnalyzer.class, SpringFactoriesLoader.FailureHandler.logging(LogFactory.getLog(getClass()))))
+			.hasAtLeastOneElementOfType(FeignEncoderFailureAnalyzer.class)
 			.hasAtLeastOneElementOfType(RedlockConfigurationFailureAnalyzer.class);
 	}
 
