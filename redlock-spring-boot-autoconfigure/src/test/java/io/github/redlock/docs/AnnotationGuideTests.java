@@ -35,6 +35,8 @@ import reactor.core.publisher.Mono;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.stereotype.Component;
+import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.ObjectUtils;
@@ -47,6 +49,7 @@ import static org.awaitility.Awaitility.await;
 /** Runs the examples of the guides on the annotation and on asynchronous code. */
 @SpringJUnitConfig({ AopAutoConfiguration.class, AnnotationGuideTests.Examples.class,
 		AnnotationGuideTests.Recorder.class, CoroutineReservations.class })
+@TestPropertySource(properties = "shop.region=eu")
 @AutoConfigureRedlock
 class AnnotationGuideTests {
 
@@ -105,6 +108,48 @@ class AnnotationGuideTests {
 	}
 
 	@Test
+	void joinsTwoParametersIntoOneKey() {
+		this.examples.restock(1, 7);
+		assertThat(this.recorder.resources).containsExactly("stock:1:7");
+	}
+
+	@Test
+	void listOfTwoParametersBlocksUnrelatedCalls() {
+		assertThat(this.examples.list(1, 7)).containsExactly("stock:1", "stock:7");
+		this.locks.hold("stock:1", Duration.ofMinutes(1));
+		this.locks.hold("stock:7", Duration.ofMinutes(1));
+		assertThatExceptionOfType(LockContentionException.class).isThrownBy(() -> this.examples.list(1, 8));
+		assertThatExceptionOfType(LockContentionException.class).isThrownBy(() -> this.examples.list(7, 2));
+	}
+
+	@Test
+	void evaluatesEachDocumentedPartOfExpression() {
+		assertThat(this.examples.parts(2027, new Order(42))).containsExactly("42", "order-42", "p:2027", "a:2027",
+				"args:2027", "acme", "2027", "MAY", "parts", "method:parts", "target:true", "Examples");
+	}
+
+	@Test
+	void unknownPropertyBeanOrClassFailsOnlyTheCall() {
+		for (int kind = 0; kind < 3; kind++) {
+			int each = kind;
+			assertThatIllegalArgumentException().isThrownBy(() -> this.examples.unknown(each))
+				.withMessageContaining("could not be evaluated");
+		}
+	}
+
+	@Test
+	void conditionGuardsAgainstEmptyCollection() {
+		this.examples.archive(List.of());
+		this.examples.archive(List.of(1L));
+		assertThat(this.recorder.resources).containsExactly("item:1");
+	}
+
+	@Test
+	void replacesPlaceholderInExpression() {
+		assertThat(this.examples.placeholder(42)).containsExactly("eu:42");
+	}
+
+	@Test
 	void javaFormOfEachConvertedKeyGivesSameResource() {
 		Seat seat = new Seat("opera", 7);
 		BigDecimal amount = new BigDecimal("1.50");
@@ -149,6 +194,12 @@ class AnnotationGuideTests {
 	}
 
 	@Test
+	void fallbackCanBePrivateAndReturnSubtype() {
+		this.locks.hold("quote", Duration.ofMinutes(1));
+		assertThat(this.examples.quote()).isEqualTo(0);
+	}
+
+	@Test
 	void methodStopsAtNextStepAfterLockIsLost() {
 		this.recorder.afterCharge = () -> this.locks.lose("billing");
 		assertThatExceptionOfType(LockLostException.class).isThrownBy(this.examples::chargeSubscriptions);
@@ -183,6 +234,11 @@ class AnnotationGuideTests {
 	}
 
 	record Order(long id) {
+
+		public String lockKey() {
+			return "order-" + this.id;
+		}
+
 	}
 
 	record Subscription(long id) {
@@ -199,7 +255,10 @@ class AnnotationGuideTests {
 
 		private final Recorder seats;
 
+		private final Recorder stock;
+
 		Examples(Recorder recorder) {
+			this.stock = recorder;
 			this.payments = recorder;
 			this.accounts = recorder;
 			this.seats = recorder;
@@ -217,6 +276,15 @@ class AnnotationGuideTests {
 
 		String alreadySending(long id, LockNotAcquiredException ex) {
 			return "Invoice " + id + " is already being sent";
+		}
+
+		@DistributedLock(name = "quote", waitTime = 0, fallback = "noQuote")
+		public Number quote() {
+			return 1.5;
+		}
+
+		private Integer noQuote() {
+			return 0;
 		}
 
 		@DistributedLock("billing")
@@ -280,6 +348,37 @@ class AnnotationGuideTests {
 			return CurrentLock.get().resources();
 		}
 
+		@DistributedLock(name = "stock", key = "#warehouse + ':' + #sku")
+		public void restock(long warehouse, long sku) {
+			this.stock.refill(warehouse, sku);
+		}
+
+		@DistributedLock(name = "stock", key = "{#warehouse, #sku}", waitTime = 0)
+		public List<String> list(long warehouse, long sku) {
+			return CurrentLock.get().resources();
+		}
+
+		@DistributedLock(key = { "#order.id", "#order.lockKey()", "'p:' + #p0", "'a:' + #a0", "'args:' + #root.args[0]",
+				"@tenants.current()", "T(java.time.Year).of(#year)", "T(java.time.Month).MAY", "#root.methodName",
+				"'method:' + #root.method.name", "'target:' + (#root.target != null)", "#root.targetClass.simpleName" })
+		public List<String> parts(int year, Order order) {
+			return CurrentLock.get().resources();
+		}
+
+		@DistributedLock(key = "#kind == 0 ? #kind.unknown : #kind == 1 ? @unknown.key : T(com.example.Unknown).KEY")
+		public void unknown(int kind) {
+		}
+
+		@DistributedLock(name = "item", key = "#ids", condition = "!#ids.isEmpty()")
+		public void archive(List<Long> ids) {
+			ids.forEach(this.stock::archive);
+		}
+
+		@DistributedLock(key = "'${shop.region}:' + #id")
+		public List<String> placeholder(long id) {
+			return CurrentLock.get().resources();
+		}
+
 		private Order loadOrder(long id) {
 			return new Order(id);
 		}
@@ -294,6 +393,7 @@ class AnnotationGuideTests {
 	 * Replaces all services that the examples call, and records which resources are
 	 * locked during those calls.
 	 */
+	@Component("tenants")
 	static class Recorder {
 
 		private final List<String> resources = new ArrayList<>();
@@ -313,6 +413,18 @@ class AnnotationGuideTests {
 
 		void move(long from, long to, long amount) {
 			this.resources.addAll(CurrentLock.get().resources());
+		}
+
+		void refill(long warehouse, long sku) {
+			charge(sku);
+		}
+
+		void archive(long id) {
+			charge(id);
+		}
+
+		public String current() {
+			return "acme";
 		}
 
 		long reserve(String seat, long token) {
