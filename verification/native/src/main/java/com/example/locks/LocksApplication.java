@@ -30,7 +30,6 @@ public class LocksApplication {
 			Counter counter = context.getBean(Counter.class);
 			switch (args[0]) {
 				case "start" -> {
-					// This line marks the end of a measurement of the time to the first lock.
 					redlock.run("first", (lock) -> System.out.println("LOCKED"));
 					await("end");
 				}
