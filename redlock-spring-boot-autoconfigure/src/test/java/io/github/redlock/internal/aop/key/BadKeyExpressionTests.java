@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -83,9 +84,26 @@ class BadKeyExpressionTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "#{method.name}:#{args[0]}", "'a' + targetClass.name + target.tenant", "#item.![id]",
-			"Method.name + getArgs[0] + class.simpleName", "#item[key]", "#item.?[id > 0].size() + 1" })
+			"Method.name + getArgs[0] + class.simpleName", "#item[key]", "'a' + methodName",
+			"#item.?[id > 0].size() + 1" })
 	void acceptsBareNameThatIsNotParameter(String key) {
 		assertThatNoException().isThrownBy(() -> parse(key));
+	}
+
+	@Test
+	void rejectsBareMethodNameIfParameterHasThatName() {
+		interface Payments {
+
+			void pay(String methodName);
+
+		}
+		Method pay = ClassUtils.getMethod(Payments.class, "pay", String.class);
+		AnnotatedMethod method = new AnnotatedMethod(pay, pay, new MethodDescription(pay));
+		assertThatExceptionOfType(RedlockConfigurationException.class)
+			.isThrownBy(() -> LockExpression.parse("condition", "methodName == 'card'", method, null))
+			.withMessageContaining("uses methodName without a #");
+		assertThatNoException()
+			.isThrownBy(() -> LockExpression.parse("key", "#root.methodName + #methodName", method, null));
 	}
 
 	@Test
