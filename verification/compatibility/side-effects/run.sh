@@ -79,7 +79,10 @@ check_feign() {
 	expect_parameters "feign,$added" '{}' \
 		'If it received the parameters, OpenFeign no longer needs a FieldQueryMapEncoder, so update the documents.' "${web[@]}"
 	compare feign "$added" "${web[@]}" --field-encoder=true
-	grep -qxF "server received $parameters" "$out/feign,$added.txt"
+	if ! grep -qxF "server received $parameters" "$out/feign,$added.txt"; then
+		echo "$boot feign,$added: the documented bean did not restore the parameters. See $out/feign,$added.txt"
+		failed=1
+	fi
 }
 
 failed=0

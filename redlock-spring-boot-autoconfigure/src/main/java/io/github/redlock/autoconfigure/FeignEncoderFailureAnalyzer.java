@@ -56,10 +56,11 @@ final class FeignEncoderFailureAnalyzer implements FailureAnalyzer {
 		return new FailureAnalysis(
 				cause.getMessage() + ". OpenFeign defines no encoder, because it finds Spring Data, which the Redlock"
 						+ " starter brings, but not Spring Boot's module for Spring Data.",
-				"Add the dependency org.springframework.boot:spring-boot-data-commons. Also define a bean of type"
-						+ " SpringFieldQueryMapEncoder, or FieldQueryMapEncoder if Spring Cloud OpenFeign is older than 5.0.4."
-						+ " Without that bean, OpenFeign reads the getters of a @SpringQueryMap argument instead of its fields,"
-						+ " so a request silently loses the parameters of a record (see Compatibility in the reference documentation).",
+				"Add the dependency org.springframework.boot:spring-boot-data-commons. Also define a @Bean that returns a new"
+						+ " org.springframework.cloud.openfeign.support.SpringFieldQueryMapEncoder, or a"
+						+ " feign.querymap.FieldQueryMapEncoder if Spring Cloud OpenFeign is older than 5.0.4. Without that bean,"
+						+ " OpenFeign reads the getters of a @SpringQueryMap argument instead of its fields, so a request silently"
+						+ " loses the parameters of a record (see Compatibility in the reference documentation).",
 				cause);
 	}
 
