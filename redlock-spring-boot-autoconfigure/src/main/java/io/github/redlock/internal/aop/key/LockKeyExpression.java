@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.expression.Expression;
+import org.springframework.expression.TypedValue;
 import org.springframework.expression.common.ExpressionUtils;
 import org.springframework.expression.spel.ExpressionState;
 import org.springframework.expression.spel.SpelNode;
@@ -30,7 +31,6 @@ import org.springframework.expression.spel.ast.InlineList;
 import org.springframework.expression.spel.ast.OpPlus;
 import org.springframework.expression.spel.ast.StringLiteral;
 import org.springframework.expression.spel.ast.Ternary;
-import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 import org.springframework.expression.spel.support.StandardTypeConverter;
 import org.springframework.util.ObjectUtils;
@@ -60,9 +60,11 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 
 	/**
 	 * The expression used to let SpEL evaluate {@code +} when neither operand is a
-	 * string.
+	 * string. Unlike an {@code Expression}, a syntax tree is never compiled. All keys
+	 * share this one, so with {@code spring.expression.compiler.mode}, code that was
+	 * compiled for one key's {@code int} would truncate another key's {@code long}.
 	 */
-	private static final Expression ADDITION = new SpelExpressionParser().parseExpression("#root[0] + #root[1]");
+	private static final SpelNode ADDITION = LockExpression.node("#root[0] + #root[1]");
 
 	/**
 	 * Parse a key whose placeholders have been resolved.
@@ -170,7 +172,8 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 			Object left = value(node.getChild(0), state);
 			Object right = value(node.getChild(1), state);
 			return (left instanceof String || right instanceof String) ? namePart(left) + namePart(right)
-					: ADDITION.getValue(state.getEvaluationContext(), new Object[] { left, right });
+					: ADDITION.getValue(new ExpressionState(state.getEvaluationContext(),
+							new TypedValue(new Object[] { left, right })));
 		}
 		if (node instanceof Ternary) {
 			SpelNode condition = node.getChild(0);
