@@ -5,10 +5,11 @@
 
 package com.example.library;
 
+import com.example.locks.SupertypeChecks.Flagged;
 import com.example.locks.SupertypeChecks.Labels;
 
 /** A class that the build cannot find, because it is outside the application's packages. */
-public class LibraryLabels implements Labels {
+public class LibraryLabels extends Flagged implements Labels {
 
 	@Override
 	public String label(String value) {

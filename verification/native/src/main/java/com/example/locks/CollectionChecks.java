@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import io.github.redlock.annotation.DistributedLock;
@@ -70,6 +71,7 @@ class CollectionChecks extends Checks {
 		return Map.of("List.of with one element", List.of(7L), "List.of with three elements", List.of(7L, 8L, 9L),
 				"Stream.toList", Stream.of(7L).toList(), "Arrays.asList", Arrays.asList(7L, 8L), "ArrayList",
 				new ArrayList<>(List.of(7L)), "Collections.singletonList", Collections.singletonList(7L),
+				"CopyOnWriteArrayList", new CopyOnWriteArrayList<>(List.of(7L)),
 				"Collections.unmodifiableList", Collections.unmodifiableList(new ArrayList<>(List.of(7L))));
 	}
 

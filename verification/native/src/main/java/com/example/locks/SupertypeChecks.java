@@ -8,6 +8,7 @@ package com.example.locks;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.security.Principal;
+import java.util.function.LongFunction;
 
 import com.example.library.LibraryLabels;
 import com.sun.security.auth.UserPrincipal;
@@ -37,10 +38,13 @@ public class SupertypeChecks extends Checks {
 		returns("overloads of a CGLIB proxy", "k:number", () -> this.keys.bean(1));
 		returns("overloads of a JDK proxy", "k:Number", () -> this.keys.proxy(jdkProxy(), 1));
 		returns("static overload of a method of Object", "k:7", () -> this.keys.staticMethod(7));
+		returns("equally close overloads of the JDK", "k:7", () -> this.keys.tiedInJdk(7));
+		returns("lambda", "k:7", () -> this.keys.lambda((id) -> "" + id, 7));
 		if (NativeDetector.inNativeImage()) {
 			String hint = "classNames = \"" + LibraryLabels.class.getName();
 			fails("hidden overload names the missing hint", hint, () -> this.keys.code(new LibraryLabels(), 1));
 			fails("hidden getter names the missing hint", hint, () -> this.keys.active(new LibraryLabels()));
+			fails("overloads that are equally close", "ambiguous", () -> this.keys.tied(1));
 		}
 		else {
 			returns("hidden overload", "k:long", () -> this.keys.code(new LibraryLabels(), 1));
@@ -82,7 +86,7 @@ public class SupertypeChecks extends Checks {
 		}
 
 		@DistributedLock(name = "k", key = "#labels.active")
-		public String active(Labels labels) {
+		public String active(Flagged labels) {
 			return held();
 		}
 
@@ -93,6 +97,21 @@ public class SupertypeChecks extends Checks {
 
 		@DistributedLock(name = "k", key = "T(Long).hashCode(#id)")
 		public String staticMethod(long id) {
+			return held();
+		}
+
+		@DistributedLock(name = "k", key = "@catalog.tied(#id)")
+		public String tied(long id) {
+			return held();
+		}
+
+		@DistributedLock(name = "k", key = "T(String).valueOf(#id)")
+		public String tiedInJdk(long id) {
+			return held();
+		}
+
+		@DistributedLock(name = "k", key = "#names.apply(#id)")
+		public String lambda(LongFunction<String> names, long id) {
 			return held();
 		}
 
@@ -113,7 +132,16 @@ public class SupertypeChecks extends Checks {
 
 		String code(Object value);
 
-		boolean isActive();
+	}
+
+	/** SpEL must not read this field instead of a getter that the image hides. */
+	public static class Flagged {
+
+		public boolean active;
+
+		public boolean isActive() {
+			return this.active;
+		}
 
 	}
 
@@ -135,6 +163,14 @@ public class SupertypeChecks extends Checks {
 
 		public String describe(Number id) {
 			return "number";
+		}
+
+		public String tied(long id) {
+			return "primitive";
+		}
+
+		public String tied(Object id) {
+			return "object";
 		}
 
 	}

@@ -8,6 +8,7 @@ package io.github.redlock.internal.aop.key;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +21,9 @@ import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.expression.AccessException;
 import org.springframework.expression.EvaluationContext;
 import org.springframework.expression.MethodExecutor;
+import org.springframework.expression.MethodResolver;
+import org.springframework.expression.spel.SpelEvaluationException;
+import org.springframework.expression.spel.SpelMessage;
 import org.springframework.expression.spel.support.ReflectiveMethodExecutor;
 import org.springframework.expression.spel.support.ReflectiveMethodResolver;
 
@@ -32,19 +36,49 @@ import org.springframework.expression.spel.support.ReflectiveMethodResolver;
  * adds {@code of(Long)}. For a {@code Long}, the JVM calls the latter, which the image
  * cannot see. If a class hides a method, the chosen overload must therefore match the
  * classes of the arguments exactly, so that no other could be preferred.
+ * <p>
+ * SpEL also rates some overloads as equally close, such as {@code of(long)} and
+ * {@code of(Object)}, and calls the one that reflection lists first. An image can list
+ * them in another order than the JVM, so such a call fails as ambiguous. The methods of
+ * the JDK are exempt, because overloads such as those of {@code String.valueOf} agree.
  */
 class SupertypeMethodResolver extends ReflectiveMethodResolver {
+
+	private final MethodResolver inReverseOrder = new ReflectiveMethodResolver() {
+
+		@Override
+		protected Method[] getMethods(Class<?> type) {
+			Method[] methods = SupertypeMethodResolver.this.getMethods(type);
+			Collections.reverse(Arrays.asList(methods));
+			return methods;
+		}
+
+	};
 
 	@Override
 	public @Nullable MethodExecutor resolve(EvaluationContext context, Object target, String name,
 			List<TypeDescriptor> arguments) throws AccessException {
-		MethodExecutor executor = super.resolve(context, target, name, arguments);
-		Class<?> type = target.getClass();
+		if (!(super.resolve(context, target, name, arguments) instanceof ReflectiveMethodExecutor executor)) {
+			return null;
+		}
+		Method method = executor.getMethod();
+		if (!matchesExactly(method, arguments) && mayHideOverload(target, name, arguments.size())) {
+			return null;
+		}
+		if (!method.getDeclaringClass().getName().startsWith("java.")
+				&& this.inReverseOrder.resolve(context, target, name,
+						arguments) instanceof ReflectiveMethodExecutor other
+				&& !Arrays.equals(method.getParameterTypes(), other.getMethod().getParameterTypes())) {
+			throw new SpelEvaluationException(SpelMessage.MULTIPLE_POSSIBLE_METHODS, name);
+		}
+		return executor;
+	}
+
+	private boolean mayHideOverload(Object target, String name, int argumentCount) {
 		// In T(Long).toString(#id), the target is a class that the build has registered.
-		boolean uncertain = !(target instanceof Class) && executor instanceof ReflectiveMethodExecutor found
-				&& !matchesExactly(found.getMethod(), arguments) && !Supertypes.describeFully(type)
-				&& hiddenMethods(type).anyMatch((method) -> method.getName().equals(name));
-		return uncertain ? null : executor;
+		return !(target instanceof Class) && !Supertypes.describeFully(target.getClass())
+				&& hiddenMethods(target.getClass()).anyMatch((method) -> method.getName().equals(name)
+						&& (method.isVarArgs() || method.getParameterCount() == argumentCount));
 	}
 
 	@Override

@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.aop.key;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
@@ -31,15 +32,25 @@ class SupertypePropertyAccessor extends ReflectivePropertyAccessor {
 		if (mustBeStatic) {
 			return listed;
 		}
-		Stream<Method> inherited = Supertypes.of(type)
-			.map((supertype) -> super.findGetterForProperty(property, supertype, false))
-			.filter(Objects::nonNull)
-			.filter((getter) -> !Modifier.isStatic(getter.getModifiers()));
-		return Stream.concat(Stream.ofNullable(listed), inherited)
+		return Stream.concat(Stream.ofNullable(listed), inheritedGetters(property, type))
 			.min(Comparator.comparing((getter) -> Form.of(getter, property)))
 			.filter((getter) -> getter.equals(listed) || Form.of(getter, property) == Form.GET
 					|| Supertypes.describeFully(type))
 			.orElse(null);
+	}
+
+	/** The JVM prefers a getter, so a field must not replace one that was rejected. */
+	@Override
+	protected @Nullable Field findField(String property, Class<?> type, boolean mustBeStatic) {
+		boolean hasGetter = !mustBeStatic && inheritedGetters(property, type).findAny().isPresent();
+		return hasGetter ? null : super.findField(property, type, mustBeStatic);
+	}
+
+	private Stream<Method> inheritedGetters(String property, Class<?> type) {
+		return Supertypes.of(type)
+			.map((supertype) -> super.findGetterForProperty(property, supertype, false))
+			.filter(Objects::nonNull)
+			.filter((getter) -> !Modifier.isStatic(getter.getModifiers()));
 	}
 
 	/** The forms of a getter's name, in SpEL's order of preference. */

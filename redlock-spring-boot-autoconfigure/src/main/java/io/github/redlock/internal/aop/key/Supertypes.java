@@ -7,6 +7,8 @@ package io.github.redlock.internal.aop.key;
 
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.util.Collection;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -21,8 +23,9 @@ import java.util.stream.Stream;
  * A supertype does not reveal the methods that the class adds, however. If SpEL would
  * prefer one of those on the JVM, the image would silently compute another key.
  * {@link SupertypeMethodResolver} and {@link SupertypePropertyAccessor} therefore find
- * nothing if they cannot rule that out. The call then fails, and its message names the
- * hint to add.
+ * nothing if a class hides a method that one of its own could beat. The call then fails,
+ * and its message names the hint to add. They cannot notice a class that adds an overload
+ * without overriding any.
  */
 public final class Supertypes {
 
@@ -42,15 +45,18 @@ public final class Supertypes {
 
 	/**
 	 * Return whether a class adds no method that could give another result than those of
-	 * its supertypes. A JDK proxy adds none. SpEL cannot call those of an internal class
-	 * of the JDK, such as the result of {@code List.of}, on the JVM either. Kotlin's
-	 * collections add only synonyms, such as {@code getSize()}.
+	 * its supertypes. A JDK proxy and a lambda add none. SpEL cannot call those of an
+	 * internal class of the JDK, such as the one behind a {@code Path}, on the JVM
+	 * either. The collections of the JDK and Kotlin add only synonyms, such as
+	 * {@code getSize()}.
 	 */
 	static boolean describeFully(Class<?> type) {
 		Module module = type.getModule();
 		boolean internal = module.isNamed()
 				&& !(Modifier.isPublic(type.getModifiers()) && module.isExported(type.getPackageName()));
-		return internal || Proxy.isProxyClass(type) || type.getName().startsWith("kotlin.collections.");
+		boolean standardCollection = (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type))
+				&& (type.getName().startsWith("java.") || type.getName().startsWith("kotlin."));
+		return Proxy.isProxyClass(type) || type.isSynthetic() || internal || standardCollection;
 	}
 
 }

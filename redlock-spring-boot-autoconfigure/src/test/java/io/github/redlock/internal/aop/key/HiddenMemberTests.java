@@ -13,6 +13,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import kotlin.collections.CollectionsKt;
@@ -44,7 +46,8 @@ import static org.mockito.Mockito.mockStatic;
  */
 class HiddenMemberTests {
 
-	private static final Set<Class<?>> CLASSES_WITH_HINTS = Set.of(Base.class, Registered.class, Long.class);
+	private static final Set<Class<?>> CLASSES_WITH_HINTS = Set.of(Base.class, Registered.class, Long.class,
+			String.class);
 
 	private static boolean hasHint(Method method) {
 		return method.getDeclaringClass().isInterface() || method.getDeclaringClass() == Object.class
@@ -85,6 +88,9 @@ class HiddenMemberTests {
 				arguments("stream().sorted().toList()", List.of(3, 1, 2)),
 				arguments("isEmpty()", CollectionsKt.emptyList()), arguments("size", CollectionsKt.emptyList()),
 				arguments("fileName", Path.of("a", "b")), arguments("startsWith(#root)", Path.of("a")),
+				arguments("get(0)", new CopyOnWriteArrayList<>(List.of(7))),
+				arguments("apply(7)", (Function<Object, String>) String::valueOf), arguments("limit", new Hidden()),
+				arguments("T(String).valueOf(7L)", "unused"), arguments("tied(7)", new Registered()),
 				arguments("name", new Hidden()), arguments("isActive()", new Hidden()),
 				arguments("label('a')", new Hidden()), arguments("inherited(1L)", new Hidden()),
 				arguments("kind", new Hidden()), arguments("code(1L)", proxy), arguments("id", proxy),
@@ -110,6 +116,12 @@ class HiddenMemberTests {
 	void ignoresStaticMethodOfInterfaceAsJvmDoes(String expression) {
 		assertThatExceptionOfType(SpelEvaluationException.class).isThrownBy(() -> onJvm(expression, new Hidden()));
 		assertNotFound(expression, new Hidden());
+	}
+
+	@Test
+	void failsIfOrderOfMethodsWouldDecide() {
+		assertThatExceptionOfType(SpelEvaluationException.class).isThrownBy(() -> inImage("tied(7L)", new Registered()))
+			.withMessageContaining("ambiguous");
 	}
 
 	/** For these codes, the library's message names the hint to add. */
@@ -164,6 +176,10 @@ class HiddenMemberTests {
 			return "string";
 		}
 
+		default String inherited(String first, String second) {
+			return "two arguments";
+		}
+
 		default String code(Object value) {
 			return "object";
 		}
@@ -176,6 +192,10 @@ class HiddenMemberTests {
 
 	/** Has the members that the image would prefer if it saw only what is listed. */
 	public static class Base {
+
+		public final boolean active = false;
+
+		public final int limit = 7;
 
 		public String kind() {
 			return "accessor";
@@ -228,6 +248,11 @@ class HiddenMemberTests {
 			return "hidden several";
 		}
 
+		@Override
+		public String inherited(String first, String second) {
+			return "hidden";
+		}
+
 		public String getId() {
 			return "added";
 		}
@@ -250,6 +275,14 @@ class HiddenMemberTests {
 
 		public String code(Number value) {
 			return "added";
+		}
+
+		public String tied(long value) {
+			return "primitive";
+		}
+
+		public String tied(Object value) {
+			return "object";
 		}
 
 	}
