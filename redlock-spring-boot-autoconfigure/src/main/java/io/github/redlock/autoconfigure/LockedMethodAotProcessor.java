@@ -56,9 +56,13 @@ import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.type.classreading.MetadataReader;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.BeanReference;
+import org.springframework.expression.spel.ast.InlineList;
+import org.springframework.expression.spel.ast.InlineMap;
 import org.springframework.expression.spel.ast.MethodReference;
+import org.springframework.expression.spel.ast.Projection;
 import org.springframework.expression.spel.ast.PropertyOrFieldReference;
 import org.springframework.expression.spel.ast.QualifiedIdentifier;
+import org.springframework.expression.spel.ast.Selection;
 import org.springframework.expression.spel.support.StandardTypeLocator;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
@@ -193,6 +197,11 @@ final class LockedMethodAotProcessor implements BeanFactoryInitializationAotProc
 				}
 				else if (node instanceof MethodReference call) {
 					names.add(call.getName());
+				}
+				else if (node instanceof InlineList || node instanceof InlineMap || node instanceof Projection
+						|| node instanceof Selection) {
+					// These create collections, or iterate over the entries of a map.
+					Collections.addAll(roots, List.class, Map.class, Map.Entry.class);
 				}
 				else if (node instanceof BeanReference bean) {
 					attempt(text, () -> beanTypes(bean.getName()).forEach(roots::add));

@@ -80,7 +80,8 @@ class LockedMethodAotProcessorTests {
 				arguments(Shop.Ticket.class, "lockKey"), arguments(Shop.Ticket.class, "getSeat"),
 				arguments(Shop.namesClass(), "of"), arguments(Shop.Naming.class, "of"), arguments(Math.class, "abs"),
 				arguments(Method.class, "getName"), arguments(Shop.Job.class, "isUrgent"),
-				arguments(Shop.User.class, "getId"));
+				arguments(Shop.User.class, "getId"), arguments(Map.Entry.class, "getKey"),
+				arguments(List.class, "contains"));
 	}
 
 	@ParameterizedTest

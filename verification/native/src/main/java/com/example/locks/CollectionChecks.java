@@ -52,6 +52,8 @@ class CollectionChecks extends Checks {
 		returns("!#ids.isEmpty() of Kotlin's emptyList", "no lock",
 				() -> this.keys.unlessEmpty(CollectionsKt.emptyList()));
 		returns("#ids.stream().sorted().toList()", "k:1 k:2 k:3", () -> this.keys.sorted(List.of(3L, 1L, 2L)));
+		returns("{'a', 'b'}.indexOf(#code)", "k:1", () -> this.keys.inlineList("b"));
+		returns("#map.![key]", "k:id", () -> this.keys.entries(Map.of("id", 1)));
 		sets().forEach((name, ids) -> {
 			returns("#ids.contains(7L) of " + name, "k:true", () -> this.keys.contains(ids));
 			returns("Jackson writes " + name, ids.toString().replace(" ", ""), () -> json(ids));
@@ -143,6 +145,16 @@ class CollectionChecks extends Checks {
 
 		@DistributedLock(name = "k", key = "#map.containsValue(1)")
 		public String containsValue(Map<String, Integer> map) {
+			return held();
+		}
+
+		@DistributedLock(name = "k", key = "{'a', 'b'}.indexOf(#code)")
+		public String inlineList(String code) {
+			return held();
+		}
+
+		@DistributedLock(name = "k", key = "#map.![key]")
+		public String entries(Map<String, Integer> map) {
 			return held();
 		}
 

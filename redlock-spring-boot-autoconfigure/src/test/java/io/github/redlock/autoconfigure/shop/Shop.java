@@ -89,6 +89,10 @@ public final class Shop {
 		public void collection(Collection<Long> ids, Map<String, String> map) {
 		}
 
+		@DistributedLock(key = "#map.![key]", condition = "{'a', 'b'}.contains(#code)")
+		public void createdCollections(Map<String, String> map, String code) {
+		}
+
 		@DistributedLock(key = "${region}-#{#ticket.lockKey()}")
 		public void template(Ticket ticket) {
 		}
