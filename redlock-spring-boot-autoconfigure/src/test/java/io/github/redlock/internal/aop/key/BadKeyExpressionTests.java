@@ -85,13 +85,14 @@ class BadKeyExpressionTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "#{method.name}:#{args[0]}", "'a' + targetClass.name + target.tenant", "#item.![id]",
 			"Method.name + getArgs[0] + class.simpleName", "#item[key]", "'a' + methodName",
-			"#item.?[id > 0].size() + 1" })
+			"#item.of(args[0], #item.![of(id)])", "#item.?[id > 0].size() + 1" })
 	void acceptsBareNameThatIsNotParameter(String key) {
 		assertThatNoException().isThrownBy(() -> parse(key));
 	}
 
-	@Test
-	void rejectsBareMethodNameIfParameterHasThatName() {
+	@ParameterizedTest
+	@ValueSource(strings = { "methodName == 'card'", "'card'.equals(methodName)" })
+	void rejectsBareMethodNameIfParameterHasThatName(String condition) {
 		interface Payments {
 
 			void pay(String methodName);
@@ -100,7 +101,7 @@ class BadKeyExpressionTests {
 		Method pay = ClassUtils.getMethod(Payments.class, "pay", String.class);
 		AnnotatedMethod method = new AnnotatedMethod(pay, pay, new MethodDescription(pay));
 		assertThatExceptionOfType(RedlockConfigurationException.class)
-			.isThrownBy(() -> LockExpression.parse("condition", "methodName == 'card'", method, null))
+			.isThrownBy(() -> LockExpression.parse("condition", condition, method, null))
 			.withMessageContaining("uses methodName without a #");
 		assertThatNoException()
 			.isThrownBy(() -> LockExpression.parse("key", "#root.methodName + #methodName", method, null));
