@@ -44,7 +44,7 @@ public class SupertypeChecks extends Checks {
 			String hint = "classNames = \"" + LibraryLabels.class.getName();
 			fails("hidden overload names the missing hint", hint, () -> this.keys.code(new LibraryLabels(), 1));
 			fails("hidden getter names the missing hint", hint, () -> this.keys.active(new LibraryLabels()));
-			fails("overloads that are equally close", "ambiguous", () -> this.keys.tied(1));
+			fails("overloads that are equally close", "Rename one of them", () -> this.keys.tied(1));
 		}
 		else {
 			returns("hidden overload", "k:long", () -> this.keys.code(new LibraryLabels(), 1));

@@ -20,10 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.expression.AccessException;
 import org.springframework.expression.EvaluationContext;
+import org.springframework.expression.EvaluationException;
 import org.springframework.expression.MethodExecutor;
 import org.springframework.expression.MethodResolver;
-import org.springframework.expression.spel.SpelEvaluationException;
-import org.springframework.expression.spel.SpelMessage;
 import org.springframework.expression.spel.support.ReflectiveMethodExecutor;
 import org.springframework.expression.spel.support.ReflectiveMethodResolver;
 
@@ -39,8 +38,9 @@ import org.springframework.expression.spel.support.ReflectiveMethodResolver;
  * <p>
  * SpEL also rates some overloads as equally close, such as {@code of(long)} and
  * {@code of(Object)}, and calls the one that reflection lists first. An image can list
- * them in another order than the JVM, so such a call fails as ambiguous. The methods of
- * the JDK are exempt, because overloads such as those of {@code String.valueOf} agree.
+ * them in another order than the JVM, so such a call fails. The JDK and Spring's
+ * utilities are exempt, because their overloads agree, as for {@code String.valueOf(#id)}
+ * or for {@code StringUtils.hasText(null)}.
  */
 class SupertypeMethodResolver extends ReflectiveMethodResolver {
 
@@ -62,23 +62,28 @@ class SupertypeMethodResolver extends ReflectiveMethodResolver {
 			return null;
 		}
 		Method method = executor.getMethod();
-		if (!matchesExactly(method, arguments) && mayHideOverload(target, name, arguments.size())) {
+		if (!matchesExactly(method, arguments) && mayHideOverload(target, name)) {
 			return null;
 		}
-		if (!method.getDeclaringClass().getName().startsWith("java.")
-				&& this.inReverseOrder.resolve(context, target, name,
-						arguments) instanceof ReflectiveMethodExecutor other
-				&& !Arrays.equals(method.getParameterTypes(), other.getMethod().getParameterTypes())) {
-			throw new SpelEvaluationException(SpelMessage.MULTIPLE_POSSIBLE_METHODS, name);
+		if (this.inReverseOrder.resolve(context, target, name, arguments) instanceof ReflectiveMethodExecutor other
+				&& mayDisagree(method, other.getMethod())) {
+			throw new EvaluationException("The call matches both " + method + " and " + other.getMethod()
+					+ ", so a native image could choose another one than the JVM. Rename one of them, or call the right one"
+					+ " from a method that has no overloads");
 		}
 		return executor;
 	}
 
-	private boolean mayHideOverload(Object target, String name, int argumentCount) {
+	private boolean mayHideOverload(Object target, String name) {
 		// In T(Long).toString(#id), the target is a class that the build has registered.
 		return !(target instanceof Class) && !Supertypes.describeFully(target.getClass())
-				&& hiddenMethods(target.getClass()).anyMatch((method) -> method.getName().equals(name)
-						&& (method.isVarArgs() || method.getParameterCount() == argumentCount));
+				&& hiddenMethods(target.getClass()).anyMatch((method) -> method.getName().equals(name));
+	}
+
+	private static boolean mayDisagree(Method first, Method second) {
+		return !Arrays.equals(first.getParameterTypes(), second.getParameterTypes()) && !Stream.of(first, second)
+			.map((method) -> method.getDeclaringClass().getName())
+			.allMatch((type) -> type.startsWith("java.") || type.startsWith("org.springframework.util."));
 	}
 
 	@Override

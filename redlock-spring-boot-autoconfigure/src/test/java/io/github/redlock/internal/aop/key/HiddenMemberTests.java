@@ -26,12 +26,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.MockedStatic;
 
 import org.springframework.core.NativeDetector;
+import org.springframework.expression.EvaluationException;
 import org.springframework.expression.spel.SpelEvaluationException;
 import org.springframework.expression.spel.SpelMessage;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.ReflectiveMethodResolver;
 import org.springframework.expression.spel.support.ReflectivePropertyAccessor;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
+import org.springframework.util.StringUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -47,7 +49,7 @@ import static org.mockito.Mockito.mockStatic;
 class HiddenMemberTests {
 
 	private static final Set<Class<?>> CLASSES_WITH_HINTS = Set.of(Base.class, Registered.class, Long.class,
-			String.class);
+			String.class, StringUtils.class);
 
 	private static boolean hasHint(Method method) {
 		return method.getDeclaringClass().isInterface() || method.getDeclaringClass() == Object.class
@@ -90,11 +92,12 @@ class HiddenMemberTests {
 				arguments("fileName", Path.of("a", "b")), arguments("startsWith(#root)", Path.of("a")),
 				arguments("get(0)", new CopyOnWriteArrayList<>(List.of(7))),
 				arguments("apply(7)", (Function<Object, String>) String::valueOf), arguments("limit", new Hidden()),
-				arguments("T(String).valueOf(7L)", "unused"), arguments("tied(7)", new Registered()),
-				arguments("name", new Hidden()), arguments("isActive()", new Hidden()),
-				arguments("label('a')", new Hidden()), arguments("inherited(1L)", new Hidden()),
-				arguments("kind", new Hidden()), arguments("code(1L)", proxy), arguments("id", proxy),
-				arguments("code(1L)", new Registered()), arguments("active", new Registered()),
+				arguments("T(String).valueOf(7L)", "unused"),
+				arguments("T(org.springframework.util.StringUtils).hasText(null)", "unused"),
+				arguments("tied(7)", new Registered()), arguments("name", new Hidden()),
+				arguments("isActive()", new Hidden()), arguments("label('a')", new Hidden()),
+				arguments("inherited(1L)", new Hidden()), arguments("kind", new Hidden()), arguments("code(1L)", proxy),
+				arguments("id", proxy), arguments("code(1L)", new Registered()), arguments("active", new Registered()),
 				arguments("T(Long).toString(7L)", "unused"));
 	}
 
@@ -105,7 +108,7 @@ class HiddenMemberTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "code(1L)", "join('a')", "label(null)", "active", "id" })
+	@ValueSource(strings = { "code(1L)", "tag(1L)", "join('a')", "label(null)", "active", "id" })
 	void failsIfClassCouldAddPreferredMember(String expression) {
 		assertThat(onJvm(expression, new Hidden())).isNotNull();
 		assertNotFound(expression, new Hidden());
@@ -120,8 +123,8 @@ class HiddenMemberTests {
 
 	@Test
 	void failsIfOrderOfMethodsWouldDecide() {
-		assertThatExceptionOfType(SpelEvaluationException.class).isThrownBy(() -> inImage("tied(7L)", new Registered()))
-			.withMessageContaining("ambiguous");
+		assertThatExceptionOfType(EvaluationException.class).isThrownBy(() -> inImage("tied(7L)", new Registered()))
+			.withMessageContainingAll("tied(long)", "tied(java.lang.Object)", "Rename");
 	}
 
 	/** For these codes, the library's message names the hint to add. */
@@ -176,7 +179,11 @@ class HiddenMemberTests {
 			return "string";
 		}
 
-		default String inherited(String first, String second) {
+		default String tag(Object value) {
+			return "object";
+		}
+
+		default String tag(String first, String second) {
 			return "two arguments";
 		}
 
@@ -249,8 +256,12 @@ class HiddenMemberTests {
 		}
 
 		@Override
-		public String inherited(String first, String second) {
+		public String tag(String first, String second) {
 			return "hidden";
+		}
+
+		public String tag(Long value) {
+			return "added";
 		}
 
 		public String getId() {
