@@ -25,6 +25,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.internal.client.DefaultRedlock;
+import io.github.redlock.support.ContextClassLoader;
 import io.github.redlock.support.Jvm;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.RedisServer;
@@ -242,20 +243,13 @@ class ClosedContextIT {
 		}
 
 		@SuppressWarnings("unchecked")
-		private static WeakReference<ClassLoader> restart(Predicate<String> own, String[] properties)
-				throws ReflectiveOperationException {
-			Thread thread = Thread.currentThread();
-			ClassLoader before = thread.getContextClassLoader();
+		private static WeakReference<ClassLoader> restart(Predicate<String> own, String[] properties) {
 			ClassLoader loader = new RestartClassLoader(own);
-			thread.setContextClassLoader(loader);
-			try {
+			ContextClassLoader.with(loader, () -> {
 				Class<?> application = Class.forName(APPLICATION, true, loader);
 				assertThat(application.getClassLoader()).isSameAs(loader);
 				((Consumer<String[]>) application.getConstructor().newInstance()).accept(properties);
-			}
-			finally {
-				thread.setContextClassLoader(before);
-			}
+			});
 			return new WeakReference<>(loader);
 		}
 
