@@ -8,9 +8,13 @@ package com.example;
 import java.io.IOException;
 import java.util.Collections;
 
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
@@ -19,7 +23,6 @@ import org.springframework.util.ClassUtils;
 /** An application that takes no lock. It prints one line for each fact that the starter must not change. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
-@EnableCaching
 public class Probe {
 
 	public static void main(String[] args) throws IOException, ReflectiveOperationException {
@@ -27,6 +30,13 @@ public class Probe {
 			for (String name : context.getBeanDefinitionNames()) {
 				System.out.println("bean " + name + " " + ClassUtils.getUserClass(context.getType(name)).getName()
 					.replaceAll("\\$(\\$Lambda|Proxy).*", ""));
+				// A bean that has lost an advisor can still have the same class.
+				Object bean = context.getBeanFactory().getSingleton(name);
+				for (; bean instanceof Advised proxy; bean = AopProxyUtils.getSingletonTarget(bean)) {
+					for (Advisor advisor : proxy.getAdvisors()) {
+						System.out.println("advisor " + name + " " + advisor.getClass().getName());
+					}
+				}
 			}
 			ConditionEvaluationReport.get(context.getBeanFactory()).getConditionAndOutcomesBySource()
 				.forEach((source, outcomes) -> System.out.print(outcomes.isFullMatch() ? "configuration " + source + "\n" : ""));
@@ -38,6 +48,14 @@ public class Probe {
 				System.out.println("client " + factory.getClass().getMethod("getClientConfiguration").invoke(factory).getClass());
 			}
 		}
+	}
+
+	/** Caching registers an auto-proxy creator, which would hide the effect of the starter's. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnProperty(name = "caching", matchIfMissing = true)
+	@EnableCaching
+	static class Caching {
+
 	}
 
 }

@@ -181,6 +181,65 @@
 				</dependency>
 			</dependencies>
 		</profile>
+		<!-- Shiro's Jakarta artifacts depend on the plain ones, so this profile lists each of them. -->
+		<profile>
+			<id>shiro</id>
+			<properties>
+				<shiro.version>2.1.0</shiro.version>
+			</properties>
+			<dependencies>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-starter-web</artifactId>
+				</dependency>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-starter-actuator</artifactId>
+				</dependency>
+				<dependency>
+					<groupId>org.apache.shiro</groupId>
+					<artifactId>shiro-spring-boot-starter</artifactId>
+					<version>${shiro.version}</version>
+					<classifier>jakarta</classifier>
+					<exclusions>
+						<exclusion>
+							<groupId>*</groupId>
+							<artifactId>*</artifactId>
+						</exclusion>
+					</exclusions>
+				</dependency>
+				<dependency>
+					<groupId>org.apache.shiro</groupId>
+					<artifactId>shiro-spring</artifactId>
+					<version>${shiro.version}</version>
+					<classifier>jakarta</classifier>
+					<exclusions>
+						<exclusion>
+							<groupId>*</groupId>
+							<artifactId>*</artifactId>
+						</exclusion>
+					</exclusions>
+				</dependency>
+				<dependency>
+					<groupId>org.apache.shiro</groupId>
+					<artifactId>shiro-web</artifactId>
+					<version>${shiro.version}</version>
+					<classifier>jakarta</classifier>
+					<exclusions>
+						<exclusion>
+							<groupId>*</groupId>
+							<artifactId>*</artifactId>
+						</exclusion>
+					</exclusions>
+				</dependency>
+				<dependency>
+					<groupId>org.apache.shiro</groupId>
+					<artifactId>shiro-core</artifactId>
+					<version>${shiro.version}</version>
+					<classifier>jakarta</classifier>
+				</dependency>
+			</dependencies>
+		</profile>
 		<!-- JetCache brings Jedis, as a common module of the application could. -->
 		<profile>
 			<id>indirect-jedis</id>

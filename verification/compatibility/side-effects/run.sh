@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Starts typical applications with and without the starter, and compares their beans, auto-configurations and warnings.
-# Fails on any difference that expected.txt does not list. ../run.sh calls this script after installing the starter.
+# Starts typical applications with and without the starter, and compares their beans, advisors, auto-configurations and
+# warnings. Fails on any difference that expected.txt does not list. ../run.sh calls this script after installing the starter.
 #
 # The suite "side-effects-feign" compares a web application with a Feign client, including the parameters that its server
 # receives. The suite "displaced-jedis" instead checks the application whose Jedis comes from another module.
@@ -85,6 +85,21 @@ check_feign() {
 	fi
 }
 
+# Shiro defines an auto-proxy creator only if it finds none, and Spring's own would not apply Shiro's advisor.
+check_shiro() {
+	local profiles
+	sources+=("$here/ShiroProbe.java")
+	# Spring warns about each of Shiro's beans in any case, and names the post-processor that happens to be created first.
+	compare shiro starter --spring.main.sources=com.example.ShiroProbe --caching=false --server.address=127.0.0.1 --server.port=0 \
+		--logging.level.org.springframework.context.support=error
+	for profiles in shiro shiro,starter; do
+		if ! grep -qx 'rejected the caller without the role' "$out/$profiles.txt"; then
+			echo "$boot $profiles: Shiro did not reject the caller without the role. See $out/$profiles.txt"
+			failed=1
+		fi
+	done
+}
+
 failed=0
 if [[ $suite == side-effects-feign ]]; then
 	check_feign
@@ -99,5 +114,6 @@ else
 		compare "$application" starter
 	done
 	compare dbcp2 starter --spring.data.redis.repositories.enabled=false
+	check_shiro
 fi
 exit $failed
