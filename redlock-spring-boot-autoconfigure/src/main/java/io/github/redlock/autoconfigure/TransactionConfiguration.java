@@ -245,7 +245,7 @@ final class TransactionConfiguration {
 		/**
 		 * Open the table at startup, and delete its old rows until the context is closed.
 		 */
-		@Bean
+		@Bean(defaultCandidate = false)
 		@Lazy(false)
 		DisposableBean distributedLockFencingTableCleanup(ObjectProvider<FencingTable> table, Environment environment,
 				ObjectProvider<InMemoryNodes> inMemory, ObjectProvider<PlatformTransactionManager> managers) {
