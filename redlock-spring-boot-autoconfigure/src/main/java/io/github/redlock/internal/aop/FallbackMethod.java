@@ -34,7 +34,7 @@ import org.springframework.util.ReflectionUtils;
  * @param exceptionIndex the index of the exception parameter, or -1 if there is none
  * @param takesArguments whether the method receives the arguments of the call
  */
-record FallbackMethod(Method method, int exceptionIndex, boolean takesArguments) {
+public record FallbackMethod(Method method, int exceptionIndex, boolean takesArguments) {
 
 	/**
 	 * Find a fallback method that has the given name and whose signature is compatible
@@ -127,7 +127,7 @@ record FallbackMethod(Method method, int exceptionIndex, boolean takesArguments)
 	 * Return the method to invoke on the proxy, or {@code null} if the proxy does not
 	 * intercept the fallback method, for example because the method is private.
 	 */
-	@Nullable Method advisedBy(Object proxy) {
+	public @Nullable Method advisedBy(Object proxy) {
 		if (AopUtils.isJdkDynamicProxy(proxy)) {
 			Method declared = ClassUtils.getInterfaceMethodIfPossible(this.method, null);
 			return declared.getDeclaringClass().isInstance(proxy) ? declared : null;

@@ -1,0 +1,179 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.aop.validation;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.github.redlock.internal.aop.DistributedLockAdvisor;
+import io.github.redlock.internal.aop.DistributedLockAttributes;
+import io.github.redlock.internal.aop.FallbackMethod;
+import io.github.redlock.internal.aop.LockAnnotations;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.core.Ordered;
+
+/**
+ * Rejects a lock that would let a caller bypass an authorization check.
+ * <p>
+ * The advisors of Apache Shiro and of {@code @EnableGlobalMethodSecurity} have the lowest
+ * precedence by default, so they run inside the lock. A call that does not get the lock
+ * never reaches them, and goes to the fallback method instead. Such an advisor must
+ * therefore also apply to the fallback. Both are recognized by their class names, because
+ * the library does not depend on them.
+ */
+final class AuthorizationChecks {
+
+	/** The classes of the advisors, and how an application changes their order. */
+	private static final Map<String, String> ADVISORS = Map.of(
+			"org.apache.shiro.spring.security.interceptor.AuthorizationAttributeSourceAdvisor",
+			"define the AuthorizationAttributeSourceAdvisor bean yourself, and call its setOrder(0)",
+			"org.springframework.security.access.intercept.aopalliance.MethodSecurityMetadataSourceAdvisor",
+			"set order = 0 in @EnableGlobalMethodSecurity");
+
+	private final ListableBeanFactory beanFactory;
+
+	AuthorizationChecks(ListableBeanFactory beanFactory) {
+		this.beanFactory = beanFactory;
+	}
+
+	/**
+	 * Check a bean that has no proxy yet, such as a lazy one, by the order values of the
+	 * advisors. The proxy is checked again when it is created.
+	 */
+	void checkClass(Class<?> type, DistributedLockAdvisor lock) {
+		for (Authorization authorization : declaredAuthorizations()) {
+			for (Method method : LockAnnotations.lockedMethods(type)) {
+				if (authorization.order() >= lock.getOrder() && authorization.appliesTo(method, type)) {
+					checkFallbacks(method, type, lock, authorization, AuthorizationChecks::ifOverridable);
+				}
+			}
+		}
+	}
+
+	private static @Nullable Method ifOverridable(FallbackMethod fallback) {
+		int modifiers = fallback.method().getModifiers();
+		return ((modifiers & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) == 0) ? fallback.method() : null;
+	}
+
+	/** Check a bean by the actual sequence of the advisors in all of its proxies. */
+	void checkProxy(Advised bean, Class<?> type) {
+		List<Advised> proxies = new ArrayList<>();
+		for (Object each = bean; each instanceof Advised proxy; each = AopProxyUtils.getSingletonTarget(each)) {
+			proxies.add(proxy);
+		}
+		for (Authorization authorization : Authorization
+			.among(proxies.stream().flatMap((proxy) -> Stream.of(proxy.getAdvisors())))) {
+			for (Method method : LockAnnotations.lockedMethods(type)) {
+				if (authorization.appliesTo(method, type)) {
+					checkIfLockComesFirst(proxies, method, type, authorization);
+				}
+			}
+		}
+	}
+
+	private static void checkIfLockComesFirst(List<Advised> proxies, Method method, Class<?> type,
+			Authorization authorization) {
+		for (Advised proxy : proxies) {
+			for (Advisor advisor : proxy.getAdvisors()) {
+				if (advisor.equals(authorization.advisor)) {
+					return;
+				}
+				if (advisor instanceof DistributedLockAdvisor lock
+						&& !lock.leavesLockToInnerProxy(proxy, method, type)) {
+					checkFallbacks(method, type, lock, authorization, (fallback) -> fallback.advisedBy(proxy));
+					return;
+				}
+			}
+		}
+	}
+
+	/**
+	 * Check the fallbacks of a method whose authorization runs inside the lock.
+	 * @param intercepted returns the method through which the proxy calls a fallback, or
+	 * {@code null} if the fallback is called without the proxy
+	 */
+	private static void checkFallbacks(Method method, Class<?> type, DistributedLockAdvisor lock,
+			Authorization authorization, Function<FallbackMethod, @Nullable Method> intercepted) {
+		for (DistributedLockAttributes attributes : lock.attributes(method, type)) {
+			FallbackMethod fallback = attributes.policies().fallback();
+			if (fallback == null) {
+				continue;
+			}
+			Method called = intercepted.apply(fallback);
+			if (called == null || !authorization.appliesTo(called, type)) {
+				throw attributes.description()
+					.invalid("fallback", fallback.method().getName(),
+							"would run without authorization, because " + authorization
+									+ " runs inside the lock advice (order " + lock.getOrder() + ") and "
+									+ ((called != null) ? "does not apply to the fallback"
+											: "the proxy cannot intercept the fallback"),
+							"Put the method's authorization annotation on the fallback too, and make the fallback public and"
+									+ " not final. If the bean has a JDK proxy, also declare the fallback in its interface."
+									+ " Alternatively, run the authorization before the lock by giving its advisor the order 0: "
+									+ authorization.reordering);
+			}
+		}
+	}
+
+	/** Return the known advisors among the beans, without creating any other advisor. */
+	private List<Authorization> declaredAuthorizations() {
+		return Authorization.among(Stream
+			.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.beanFactory, Advisor.class, true, false))
+			.filter((name) -> reordering(this.beanFactory.getType(name, false)).isPresent())
+			.map(this.beanFactory::getBean));
+	}
+
+	/** Return how to change the order of a known advisor, or empty for any other type. */
+	private static Optional<String> reordering(@Nullable Class<?> type) {
+		return (type != null)
+				? Optional.ofNullable(ADVISORS.get(type.getName())).or(() -> reordering(type.getSuperclass()))
+				: Optional.empty();
+	}
+
+	/**
+	 * One of the known advisors.
+	 *
+	 * @param reordering how an application gives that advisor the order 0
+	 */
+	private record Authorization(PointcutAdvisor advisor, String reordering) {
+
+		static List<Authorization> among(Stream<?> advisors) {
+			return advisors
+				.flatMap((advisor) -> AuthorizationChecks.reordering(advisor.getClass())
+					.map((reordering) -> new Authorization((PointcutAdvisor) advisor, reordering))
+					.stream())
+				.toList();
+		}
+
+		int order() {
+			return ((Ordered) this.advisor).getOrder();
+		}
+
+		boolean appliesTo(Method method, Class<?> type) {
+			return this.advisor.getPointcut().getMethodMatcher().matches(method, type);
+		}
+
+		@Override
+		public String toString() {
+			return this.advisor.getClass().getSimpleName() + " (order " + order() + ")";
+		}
+
+	}
+
+}
