@@ -8,6 +8,7 @@ package io.github.redlock.security;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
+import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
@@ -25,6 +26,7 @@ import org.apache.shiro.subject.Subject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -127,6 +129,24 @@ class AuthorizationTests {
 			setup.as(CLERK, context, () -> assertThat(reports.print()).isEqualTo("printed"));
 			setup.as("driver", context, () -> assertRejected(reports::print));
 		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "spring.aop.auto=false", "spring.aop.proxy-target-class=false" })
+	void rejectsJdkProxyOnlyIfItHidesAnnotationsFromShiro(String property) {
+		ApplicationContextRunner runner = Setup.SHIRO.runner().withPropertyValues(property);
+		runner.withBean(Throttled.class).run(failsWith("Throttled", "hides", "'print'", property));
+		runner.withBean(DefaultClerkReports.class).run((context) -> {
+			Reports reports = context.getBean(Reports.class);
+			Setup.SHIRO.as(CLERK, context, () -> assertThat(reports.print()).isEqualTo("reports"));
+			Setup.SHIRO.as("driver", context, () -> assertRejected(reports::print));
+		});
+		Setup.GLOBAL_METHOD_SECURITY.runner()
+			.withPropertyValues(property)
+			.withBean(DefaultAdvisorAutoProxyCreator.class)
+			.withBean(Throttled.class)
+			.run((context) -> Setup.GLOBAL_METHOD_SECURITY.as("driver", context,
+					() -> assertRejected(context.getBean(Reports.class)::print)));
 	}
 
 	/** Only the inner proxy locks such a method, so the outer one authorizes first. */
@@ -272,6 +292,24 @@ class AuthorizationTests {
 	public interface Reports {
 
 		String print();
+
+	}
+
+	public interface ClerkReports extends Reports {
+
+		@Override
+		@RequiresRoles(CLERK)
+		String print();
+
+	}
+
+	static class DefaultClerkReports implements ClerkReports {
+
+		@Override
+		@DistributedLock("reports")
+		public String print() {
+			return CurrentLock.get().resources().get(0);
+		}
 
 	}
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
 import io.github.redlock.internal.aop.DistributedLockAttributes;
 import io.github.redlock.internal.aop.FallbackMethod;
@@ -24,6 +25,8 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.Ordered;
@@ -84,6 +87,41 @@ final class AuthorizationChecks {
 					checkIfLockComesFirst(proxies, method, type, authorization);
 				}
 			}
+		}
+		Advised innermost = proxies.get(proxies.size() - 1);
+		if (AopUtils.isJdkDynamicProxy(innermost)
+				&& Stream.of(innermost.getAdvisors()).anyMatch(DistributedLockAdvisor.class::isInstance)) {
+			checkHiddenAnnotations(innermost, type);
+		}
+	}
+
+	/**
+	 * Reject a JDK proxy that hides the annotations of its class. Without AspectJ, Shiro
+	 * has an auto-proxy creator of its own, which receives only the proxy that Spring's
+	 * creator has built for the lock. Adding a lock to one method would thus disable the
+	 * annotations of the whole class.
+	 */
+	private void checkHiddenAnnotations(Advised proxy, Class<?> type) {
+		if (this.beanFactory.getBeanNamesForType(DefaultAdvisorAutoProxyCreator.class, true, false).length == 0) {
+			return;
+		}
+		for (Authorization authorization : declaredAuthorizations()) {
+			if (proxy.indexOf(authorization.advisor) >= 0) {
+				continue;
+			}
+			Stream.of(proxy.getProxiedInterfaces())
+				.flatMap((each) -> Stream.of(each.getMethods()))
+				.filter((method) -> authorization.appliesTo(method, type)
+						&& !authorization.appliesTo(method, proxy.getClass()))
+				.findFirst()
+				.ifPresent((method) -> {
+					throw new RedlockConfigurationException(
+							"Cannot lock the methods of " + type.getName() + ": the JDK proxy for its locks hides the"
+									+ " authorization annotation of '" + method.getName()
+									+ "' from a second auto-proxy creator, such as Apache Shiro's.",
+							"Remove spring.aop.auto=false and spring.aop.proxy-target-class=false, or move the class's"
+									+ " authorization annotations to the methods of its interface.");
+				});
 		}
 	}
 
