@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import ch.qos.logback.classic.Level;
 import io.github.redlock.LockHandle;
@@ -17,11 +18,14 @@ import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockBuilderCustomizer;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.LogCapture;
+import io.github.redlock.support.RedisReplica;
 import io.github.redlock.support.RedisSentinel;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.SentinelProcess;
+import io.github.redlock.support.TcpProxy;
 import io.lettuce.core.resource.ClientResources;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,11 +63,15 @@ class SharedFactoryShutdownIT {
 	private Redlock redlock;
 
 	private void start() {
+		refresh();
+		assertThat(lockOnce()).isTrue();
+	}
+
+	private void refresh() {
 		this.context.registerBean("factory", LettuceConnectionFactory.class, () -> this.factory);
 		this.context.register(RedlockAutoConfiguration.class);
 		this.context.refresh();
 		this.redlock = this.context.getBean(Redlock.class);
-		assertThat(lockOnce()).isTrue();
 	}
 
 	private boolean lockOnce() {
@@ -115,6 +123,68 @@ class SharedFactoryShutdownIT {
 		this.context.close();
 		assertThat(samePhase).isCompletedWithValue(true);
 		assertThat(dependent).isCompletedWithValue(true);
+	}
+
+	@Test
+	void serverThatHasNeverAnsweredDoesNotDelayShutdown() {
+		// By default, the startup waits for three periods of five seconds.
+		this.context.registerBean(RedlockBuilderCustomizer.class,
+				() -> (set, builder) -> ((DefaultRedlockBuilder) builder).membershipPeriod(Duration.ofMillis(50)));
+		TcpProxy proxy = connectThroughProxy();
+		proxy.hold();
+		refresh();
+		// An inspection has a connection of its own, which waits behind that for locks.
+		CompletableFuture.runAsync(() -> this.redlock.inspect("a"));
+		await().until(() -> countThreadsInFactory() == 2);
+		assertClosesWithoutWaitingForTimeout();
+	}
+
+	@Test
+	void subscriptionThatCannotConnectDoesNotDelayShutdown() {
+		TcpProxy proxy = connectThroughProxy();
+		start();
+		this.opened.add(this.server.connect()).set("redlock:a", "other", SetParams.setParams().ex(60));
+		this.factory.resetConnection();
+		proxy.hold();
+		this.redlock.acquireAsync("a", WAIT);
+		await().until(() -> countThreadsInFactory() == 1);
+		assertClosesWithoutWaitingForTimeout();
+	}
+
+	private TcpProxy connectThroughProxy() {
+		TcpProxy proxy = this.opened.add(new TcpProxy(this.server.port()));
+		this.factory = new LettuceConnectionFactory("127.0.0.1", proxy.port());
+		return proxy;
+	}
+
+	private static long countThreadsInFactory() {
+		return Thread.getAllStackTraces()
+			.values()
+			.stream()
+			.filter((stack) -> Stream.of(stack)
+				.anyMatch((frame) -> frame.getClassName().equals(LettuceConnectionFactory.class.getName())))
+			.count();
+	}
+
+	private void assertClosesWithoutWaitingForTimeout() {
+		assertThat(CompletableFuture.runAsync(this.context::close))
+			.succeedsWithin(Duration.ofMillis(this.factory.getTimeout()).dividedBy(3));
+	}
+
+	@Test
+	void releaseOfLastHolderReachesSlowReplica() {
+		RedisReplica replica = this.opened.add(new RedisReplica(this.server));
+		Jedis copy = this.opened.add(replica.server().connect());
+		CompletableFuture<Boolean> released = whenStopping(50, () -> {
+			replica.delay(Duration.ofMillis(100));
+			LockHandle lock = this.redlock.acquire("a");
+			assertThat(copy.exists("redlock:a")).isTrue();
+			return lock;
+		}).thenCompose((lock) -> this.redlock.acquireAsync("a", WAIT).handle((next, error) -> lock.release()));
+		start();
+		this.context.close();
+		assertThat(released).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(true);
+		await().until(() -> !copy.exists("redlock:a"));
 	}
 
 	@Test
