@@ -30,7 +30,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param nodes Independent Redis nodes, preferably three or five. When empty, the
  * application's own Redis connection is used as the only node.
  * @param keyPrefix Prefix for all Redis keys and channels. Set to an empty string to
- * share locks with Redlock clients that use no prefix.
+ * share locks with Redlock clients that use no prefix. Must not contain an unresolved
+ * placeholder or a control character.
  * @param ttl Default time to live (TTL) of a lock. Must be a whole number of
  * milliseconds.
  * @param driftFactor Fraction of the TTL that is reserved for clock drift, from 0 to 0.5.

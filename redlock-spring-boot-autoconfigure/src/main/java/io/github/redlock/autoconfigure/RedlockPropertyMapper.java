@@ -17,6 +17,7 @@ import java.util.stream.StreamSupport;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.autoconfigure.RedlockProperties.Mode;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.client.ProcessName;
 import io.github.redlock.internal.core.options.LockOverrides;
@@ -50,6 +51,12 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 	/** Check all properties now, even if the clients are created lazily. */
 	void check() {
 		NodeCredentials.check(this.properties);
+		// In-memory locks are not shared, so a test needs no variable of a deployment.
+		if (this.properties.mode() != Mode.IN_MEMORY) {
+			checkPrefix("redlock.key-prefix", this.properties.keyPrefix());
+			this.properties.sets()
+				.forEach((name, set) -> checkPrefix("redlock.sets." + name + ".key-prefix", set.keyPrefix()));
+		}
 		applyTo(new DefaultRedlockBuilder(), null);
 		this.properties.sets().keySet().forEach((set) -> applyTo(new DefaultRedlockBuilder(), set));
 		Duration quarantine = this.properties.restartQuarantine();
@@ -60,6 +67,29 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 					"Reduce redlock.ttl, and let locks be renewed. Alternatively, set redlock.restart-quarantine to at least"
 							+ " the longest TTL in use, but a restarted node then grants no lock for that time. If the servers have"
 							+ " appendonly yes, appendfsync always and io-threads 1, you can set it to 0.");
+		}
+	}
+
+	/**
+	 * Reject a prefix that a missing or badly written variable has changed. Spring Boot
+	 * binds a placeholder without a value as it is written, and that text is a valid
+	 * prefix with a hash tag. No other text property needs this check, because a
+	 * placeholder in it is either invalid or does not move the locks.
+	 */
+	private static void checkPrefix(String property, @Nullable String prefix) {
+		if (prefix == null) {
+			return;
+		}
+		String setting = property + " = " + MessageValues.format(prefix);
+		String consequence = ", so this instance would not see the locks of instances that have the intended prefix.";
+		if (prefix.contains("${")) {
+			throw new RedlockConfigurationException(setting + " contains a placeholder that has no value" + consequence,
+					"Set the property or environment variable of the placeholder to the same value as on the other instances.");
+		}
+		if (prefix.chars().anyMatch(Character::isISOControl)) {
+			throw new RedlockConfigurationException(
+					setting + " contains a line break or another control character" + consequence,
+					"Remove that character. If the value comes from a file or a secret, check that it does not end with a line break.");
 		}
 	}
 
