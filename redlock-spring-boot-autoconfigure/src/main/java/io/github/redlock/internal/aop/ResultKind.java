@@ -135,7 +135,8 @@ public enum ResultKind {
 		return VALUE;
 	}
 
-	private static boolean isAsync(Method method, Class<?> targetClass) {
+	/** Return whether a method or its class has {@code @Async}. */
+	public static boolean isAsync(Method method, Class<?> targetClass) {
 		return AnnotatedElementUtils.hasAnnotation(method, Async.class)
 				|| AnnotatedElementUtils.hasAnnotation(targetClass, Async.class);
 	}

@@ -13,6 +13,7 @@ import java.util.function.BiConsumer;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.Redlock;
+import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
@@ -38,6 +39,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -148,6 +150,52 @@ class AsyncOrderTests {
 	void acceptsCustomOrderIfOtherMethodsAreAsynchronous() {
 		this.runner.withUserConfiguration(AsyncFirst.class, Separate.class)
 			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { Combined.class, Jobs.class, AsyncClass.class })
+	void rejectsLockOnMethodThatAspectJSubmits(Class<?> type) {
+		this.runner.withUserConfiguration(Woven.class, type)
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContainingAll(type.getName(), "@EnableAsync(mode = ASPECTJ)")
+				.isInstanceOfSatisfying(RedlockConfigurationException.class,
+						(ex) -> assertThat(ex.getAction()).contains("Remove 'mode'", "another bean")));
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { Separate.class, ValueInAsyncClass.class })
+	void acceptsLockOnMethodThatAspectJLeavesAlone(Class<?> type) {
+		this.runner.withUserConfiguration(Woven.class, type).run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	/** Has the bean of {@code @EnableAsync(mode = ASPECTJ)}, which would need AspectJ. */
+	static class Woven {
+
+		@Bean(TaskManagementConfigUtils.ASYNC_EXECUTION_ASPECT_BEAN_NAME)
+		Object asyncAspect() {
+			return new Object();
+		}
+
+	}
+
+	@Async
+	static class AsyncClass {
+
+		@DistributedLock("a")
+		public CompletableFuture<String> compute() {
+			return CompletableFuture.completedFuture("done");
+		}
+
+	}
+
+	@Async
+	static class ValueInAsyncClass {
+
+		@DistributedLock("a")
+		public String read() {
+			return "value";
+		}
+
 	}
 
 	@EnableAsync(order = Ordered.HIGHEST_PRECEDENCE, proxyTargetClass = true)
