@@ -16,7 +16,9 @@ import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import org.apache.shiro.authz.AuthorizationException;
+import org.apache.shiro.authz.annotation.RequiresPermissions;
 import org.apache.shiro.authz.annotation.RequiresRoles;
+import org.apache.shiro.authz.annotation.RequiresUser;
 import org.apache.shiro.mgt.DefaultSecurityManager;
 import org.apache.shiro.mgt.SecurityManager;
 import org.apache.shiro.realm.SimpleAccountRealm;
@@ -84,6 +86,19 @@ class AuthorizationTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "SHIRO", "GLOBAL_METHOD_SECURITY" })
+	void annotationOfClassCoversFallbackUnlessMethodRequiresMore(Setup setup) {
+		setup.runner().withBean(ForUsers.class).run(failsWith("applies only the annotations of the class"));
+		setup.runner().withBean(ForClerks.class).run(fallbackAdmitsOnlyClerk(setup));
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "SHIRO", "GLOBAL_METHOD_SECURITY" })
+	void acceptsProtectedFallbackOfLockedClass(Setup setup) {
+		setup.runner().withBean(LockedClass.class).run(fallbackAdmitsOnlyClerk(setup));
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "SHIRO", "GLOBAL_METHOD_SECURITY" })
 	void rejectsAnnotatedFallbackThatProxyCannotIntercept(Setup setup) {
 		setup.runner().withBean(PrivateFallback.class).run(failsWith("cannot intercept the fallback"));
 		setup.runner().withBean(FinalFallback.class).run(failsWith("cannot intercept the fallback"));
@@ -136,6 +151,7 @@ class AuthorizationTests {
 	void rejectsJdkProxyOnlyIfItHidesAnnotationsFromShiro(String property) {
 		ApplicationContextRunner runner = Setup.SHIRO.runner().withPropertyValues(property);
 		runner.withBean(Throttled.class).run(failsWith("Throttled", "hides", "'print'", property));
+		runner.withBean(StricterReports.class).run(failsWith("StricterReports", "hides"));
 		runner.withBean(DefaultClerkReports.class).run((context) -> {
 			Reports reports = context.getBean(Reports.class);
 			Setup.SHIRO.as(CLERK, context, () -> assertThat(reports.print()).isEqualTo("reports"));
@@ -313,6 +329,16 @@ class AuthorizationTests {
 
 	}
 
+	static class StricterReports extends DefaultClerkReports {
+
+		@Override
+		@RequiresPermissions("reports:print")
+		public String print() {
+			return "printed";
+		}
+
+	}
+
 	record Printer(Reports reports) {
 	}
 
@@ -342,6 +368,44 @@ class AuthorizationTests {
 	static class Uncovered extends LockedReports {
 
 		public String busy() {
+			return "busy";
+		}
+
+	}
+
+	@RequiresUser
+	@PreAuthorize("isAuthenticated()")
+	static class ForUsers extends LockedReports {
+
+		public String busy() {
+			return "busy";
+		}
+
+	}
+
+	@RequiresRoles(CLERK)
+	@PreAuthorize(IS_CLERK)
+	static class ForClerks extends LockedReports {
+
+		public String busy() {
+			return "busy";
+		}
+
+	}
+
+	@DistributedLock(name = "reports", waitTime = 0, fallback = "busy")
+	static class LockedClass implements Reports {
+
+		@Override
+		@RequiresRoles(CLERK)
+		@PreAuthorize(IS_CLERK)
+		public String print() {
+			return "printed";
+		}
+
+		@RequiresRoles(CLERK)
+		@PreAuthorize(IS_CLERK)
+		protected String busy() {
 			return "busy";
 		}
 

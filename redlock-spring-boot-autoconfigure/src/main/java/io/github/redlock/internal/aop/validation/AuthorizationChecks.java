@@ -5,13 +5,15 @@
 
 package io.github.redlock.internal.aop.validation;
 
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.github.redlock.RedlockConfigurationException;
@@ -30,6 +32,9 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.util.ClassUtils;
 
 /**
  * Rejects a lock that would let a caller bypass an authorization check.
@@ -42,12 +47,13 @@ import org.springframework.core.Ordered;
  */
 final class AuthorizationChecks {
 
-	/** The classes of the advisors, and how an application changes their order. */
-	private static final Map<String, String> ADVISORS = Map.of(
-			"org.apache.shiro.spring.security.interceptor.AuthorizationAttributeSourceAdvisor",
-			"define the AuthorizationAttributeSourceAdvisor bean yourself, and call its setOrder(0)",
-			"org.springframework.security.access.intercept.aopalliance.MethodSecurityMetadataSourceAdvisor",
-			"set order = 0 in @EnableGlobalMethodSecurity");
+	private static final List<Library> LIBRARIES = List.of(
+			new Library("org.apache.shiro.spring.security.interceptor.AuthorizationAttributeSourceAdvisor",
+					List.of("org.apache.shiro.authz.annotation."),
+					"define the AuthorizationAttributeSourceAdvisor bean yourself, and call its setOrder(0)"),
+			new Library("org.springframework.security.access.intercept.aopalliance.MethodSecurityMetadataSourceAdvisor",
+					List.of("org.springframework.security.access.", "jakarta.annotation.security."),
+					"set order = 0 in @EnableGlobalMethodSecurity"));
 
 	private final ListableBeanFactory beanFactory;
 
@@ -111,8 +117,7 @@ final class AuthorizationChecks {
 			}
 			Stream.of(proxy.getProxiedInterfaces())
 				.flatMap((each) -> Stream.of(each.getMethods()))
-				.filter((method) -> authorization.appliesTo(method, type)
-						&& !authorization.appliesTo(method, proxy.getClass()))
+				.filter((method) -> authorization.isHidden(method, type, proxy.getClass()))
 				.findFirst()
 				.ifPresent((method) -> {
 					throw new RedlockConfigurationException(
@@ -154,17 +159,18 @@ final class AuthorizationChecks {
 				continue;
 			}
 			Method called = intercepted.apply(fallback);
-			if (called == null || !authorization.appliesTo(called, type)) {
+			String gap = (called != null) ? authorization.findGap(method, called, type)
+					: "the proxy cannot intercept the fallback";
+			if (gap != null) {
 				throw attributes.description()
 					.invalid("fallback", fallback.method().getName(),
-							"would run without authorization, because " + authorization
-									+ " runs inside the lock advice (order " + lock.getOrder() + ") and "
-									+ ((called != null) ? "does not apply to the fallback"
-											: "the proxy cannot intercept the fallback"),
-							"Put the method's authorization annotation on the fallback too, and make the fallback public and"
-									+ " not final. If the bean has a JDK proxy, also declare the fallback in its interface."
+							"would run without the method's authorization, because " + authorization
+									+ " runs inside the lock advice (order " + lock.getOrder() + ") and " + gap,
+							"Put the method's authorization annotation on the fallback too. Make the fallback public, or protected"
+									+ " if the class has the lock annotation, and not final. If the bean has a JDK proxy, also"
+									+ " declare the fallback in its interface."
 									+ " Alternatively, run the authorization before the lock by giving its advisor the order 0: "
-									+ authorization.reordering);
+									+ authorization.library.reordering);
 			}
 		}
 	}
@@ -173,28 +179,51 @@ final class AuthorizationChecks {
 	private List<Authorization> declaredAuthorizations() {
 		return Authorization.among(Stream
 			.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.beanFactory, Advisor.class, true, false))
-			.filter((name) -> reordering(this.beanFactory.getType(name, false)).isPresent())
+			.filter((name) -> Library.of(this.beanFactory.getType(name, false)).isPresent())
 			.map(this.beanFactory::getBean));
 	}
 
-	/** Return how to change the order of a known advisor, or empty for any other type. */
-	private static Optional<String> reordering(@Nullable Class<?> type) {
-		return (type != null)
-				? Optional.ofNullable(ADVISORS.get(type.getName())).or(() -> reordering(type.getSuperclass()))
-				: Optional.empty();
-	}
-
 	/**
-	 * One of the known advisors.
+	 * A library for authorization.
 	 *
+	 * @param advisorClass the name of its advisor's class
+	 * @param annotationPackages the prefixes of the names of its annotations
 	 * @param reordering how an application gives that advisor the order 0
 	 */
-	private record Authorization(PointcutAdvisor advisor, String reordering) {
+	private record Library(String advisorClass, List<String> annotationPackages, String reordering) {
+
+		/** Return the library of an advisor's class or superclass, if it is known. */
+		static Optional<Library> of(@Nullable Class<?> advisorClass) {
+			return (advisorClass == null) ? Optional.empty()
+					: LIBRARIES.stream()
+						.filter((library) -> library.advisorClass.equals(advisorClass.getName()))
+						.findFirst()
+						.or(() -> of(advisorClass.getSuperclass()));
+		}
+
+		/**
+		 * Return this library's annotations on the given methods or classes, including
+		 * inherited ones. They are returned as text, because a native image may be unable
+		 * to synthesize a meta-annotation.
+		 */
+		Set<String> annotationsOn(AnnotatedElement... elements) {
+			return Stream.of(elements)
+				.flatMap((element) -> MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY).stream())
+				.filter((annotation) -> this.annotationPackages.stream()
+					.anyMatch(annotation.getType().getName()::startsWith))
+				.map((annotation) -> annotation.getType().getName() + annotation.asAnnotationAttributes())
+				.collect(Collectors.toSet());
+		}
+
+	}
+
+	/** An advisor of a known library. */
+	private record Authorization(PointcutAdvisor advisor, Library library) {
 
 		static List<Authorization> among(Stream<?> advisors) {
 			return advisors
-				.flatMap((advisor) -> AuthorizationChecks.reordering(advisor.getClass())
-					.map((reordering) -> new Authorization((PointcutAdvisor) advisor, reordering))
+				.flatMap((advisor) -> Library.of(advisor.getClass())
+					.map((library) -> new Authorization((PointcutAdvisor) advisor, library))
 					.stream())
 				.toList();
 		}
@@ -205,6 +234,29 @@ final class AuthorizationChecks {
 
 		boolean appliesTo(Method method, Class<?> type) {
 			return this.advisor.getPointcut().getMethodMatcher().matches(method, type);
+		}
+
+		/**
+		 * Return why a fallback is less protected than its method, or {@code null}. A
+		 * class often requires only a login, and its method a role. The advisor then
+		 * applies to a fallback without an annotation, but would not check that role.
+		 */
+		@Nullable String findGap(Method method, Method fallback, Class<?> type) {
+			if (!appliesTo(fallback, type)) {
+				return "does not apply to the fallback";
+			}
+			boolean weaker = this.library.annotationsOn(AopUtils.getMostSpecificMethod(fallback, type)).isEmpty()
+					&& !this.library.annotationsOn(type).containsAll(this.library.annotationsOn(method));
+			return weaker ? "applies only the annotations of the class to the fallback" : null;
+		}
+
+		/** Return whether a JDK proxy lacks an annotation that its target has. */
+		boolean isHidden(Method method, Class<?> type, Class<?> proxyClass) {
+			return !annotationsFor(method, proxyClass).containsAll(annotationsFor(method, type));
+		}
+
+		private Set<String> annotationsFor(Method method, Class<?> type) {
+			return this.library.annotationsOn(ClassUtils.getMostSpecificMethod(method, type), type);
 		}
 
 		@Override
