@@ -60,7 +60,8 @@ final class FeignEncoderFailureAnalyzer implements FailureAnalyzer {
 						+ " org.springframework.cloud.openfeign.support.SpringFieldQueryMapEncoder, or a"
 						+ " feign.querymap.FieldQueryMapEncoder if Spring Cloud OpenFeign is older than 5.0.4. Without that bean,"
 						+ " OpenFeign reads the getters of a @SpringQueryMap argument instead of its fields, so a request silently"
-						+ " loses the parameters of a record (see Compatibility in the reference documentation).",
+						+ " loses the parameters of a record. If you already have a QueryMapEncoder bean, do not add"
+						+ " another, because OpenFeign would ignore both (see Compatibility in the reference documentation).",
 				cause);
 	}
 

@@ -34,7 +34,8 @@ class FeignEncoderFailureAnalyzerTests {
 	void namesStarterAndBothFixes() {
 		FailureAnalysis analysis = analyze(NO_ENCODER, new FilteredClassLoader(DATA_MODULE));
 		assertThat(analysis.getDescription()).contains(NO_ENCODER, "Redlock starter");
-		assertThat(analysis.getAction()).contains("spring-boot-data-commons", "FieldQueryMapEncoder");
+		assertThat(analysis.getAction()).contains("spring-boot-data-commons", "FieldQueryMapEncoder",
+				"do not add another");
 	}
 
 	@ParameterizedTest
