@@ -200,7 +200,9 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 	 * Properties for annotated methods.
 	 *
 	 * @param order Order of the lock advice. Must be lower than the order of the
-	 * transaction advice, so that transactions commit before the lock is released.
+	 * transaction advice, so that transactions commit before the lock is released. Should
+	 * be higher than the order of any authorization advice, so that it also covers
+	 * fallback methods.
 	 *
 	 */
 	public record Annotation(@DefaultValue(DEFAULT_ORDER) int order) {
