@@ -159,9 +159,10 @@ class SharedFactoryShutdownIT {
 
 	private static long countThreadsInFactory() {
 		return Thread.getAllStackTraces()
-			.values()
+			.entrySet()
 			.stream()
-			.filter((stack) -> Stream.of(stack)
+			.filter((thread) -> thread.getKey().getName().endsWith("-spring.data.redis"))
+			.filter((thread) -> Stream.of(thread.getValue())
 				.anyMatch((frame) -> frame.getClassName().equals(LettuceConnectionFactory.class.getName())))
 			.count();
 	}

@@ -15,6 +15,8 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import jakarta.annotation.security.PermitAll;
+import jakarta.annotation.security.RolesAllowed;
 import org.apache.shiro.authz.AuthorizationException;
 import org.apache.shiro.authz.annotation.RequiresPermissions;
 import org.apache.shiro.authz.annotation.RequiresRoles;
@@ -31,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
@@ -40,6 +43,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.security.access.AccessDeniedException;
+import org.springframework.security.access.annotation.Secured;
 import org.springframework.security.access.prepost.PreAuthorize;
 import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.security.concurrent.DelegatingSecurityContextRunnable;
@@ -119,6 +123,39 @@ class AuthorizationTests {
 	}
 
 	@Test
+	void checksBeanInCircularReference() {
+		Setup.GLOBAL_METHOD_SECURITY.runner()
+			.withAllowCircularReferences(true)
+			.withBean(SelfInjecting.class)
+			.run(failsWith("does not apply to the fallback"));
+	}
+
+	@Test
+	void recognizesSubclassOfAdvisor() {
+		runner(Shiro.class).withBean(CustomAdvisor.class)
+			.withBean(Uncovered.class)
+			.run(failsWith("CustomAdvisor", "does not apply to the fallback"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { SecuredMethod.class, RolesAllowedMethod.class })
+	void recognizesOtherAnnotationsOfSpringSecurity(Class<?> type) {
+		Setup.GLOBAL_METHOD_SECURITY.runner()
+			.withBean(type)
+			.run(failsWith("applies only the annotations of the class"));
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "SHIRO_FIRST", "GLOBAL_METHOD_SECURITY_FIRST", "METHOD_SECURITY" })
+	void authorizationBeforeLockCoversFallbackOfFuture(Setup setup) {
+		setup.runner().withBean(Deferred.class).run((context) -> whileLocked(context, (lock) -> {
+			Deferred deferred = context.getBean(Deferred.class);
+			setup.as(CLERK, context, () -> assertThat(deferred.print().join()).isEqualTo("busy"));
+			setup.as("driver", context, () -> assertRejected(deferred::print));
+		}));
+	}
+
+	@Test
 	void checksObjectThatIsCreatedAfterStartup() {
 		Setup.SHIRO.runner()
 			.run((context) -> assertThatThrownBy(
@@ -184,6 +221,13 @@ class AuthorizationTests {
 		});
 	}
 
+	private static ApplicationContextRunner runner(Class<?> configuration) {
+		return new ApplicationContextRunner().withPropertyValues("redlock.mode=in-memory")
+			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class,
+					DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
+			.withUserConfiguration(configuration);
+	}
+
 	private static ContextConsumer<AssertableApplicationContext> fallbackAdmitsOnlyClerk(Setup setup) {
 		return (context) -> whileLocked(context, (lock) -> {
 			Reports reports = context.getBean(Reports.class);
@@ -223,10 +267,7 @@ class AuthorizationTests {
 		}
 
 		ApplicationContextRunner runner() {
-			return new ApplicationContextRunner().withPropertyValues("redlock.mode=in-memory")
-				.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class,
-						DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
-				.withUserConfiguration(this.configuration);
+			return AuthorizationTests.runner(this.configuration);
 		}
 
 		/** Run an action as a user whose name is also the name of the user's role. */
@@ -248,7 +289,7 @@ class AuthorizationTests {
 	}
 
 	/** The beans that Shiro's starter defines if the application lacks AspectJ. */
-	abstract static class Shiro {
+	static class Shiro {
 
 		@Bean
 		static DefaultAdvisorAutoProxyCreator creator() {
@@ -288,7 +329,7 @@ class AuthorizationTests {
 
 	@SuppressWarnings("deprecation") // The deprecated annotation is the subject.
 	@org.springframework.security.config.annotation.method.configuration.EnableGlobalMethodSecurity(
-			prePostEnabled = true)
+			prePostEnabled = true, securedEnabled = true, jsr250Enabled = true)
 	static class GlobalMethodSecurity {
 
 	}
@@ -369,6 +410,45 @@ class AuthorizationTests {
 
 		public String busy() {
 			return "busy";
+		}
+
+	}
+
+	static class SelfInjecting extends Uncovered {
+
+		@Autowired
+		SelfInjecting self;
+
+	}
+
+	static class CustomAdvisor extends AuthorizationAttributeSourceAdvisor {
+
+		private static final long serialVersionUID = 1L;
+
+	}
+
+	@Secured("ROLE_USER")
+	static class SecuredMethod {
+
+		@Secured("ROLE_CLERK")
+		@DistributedLock(fallback = "busy")
+		public void print() {
+		}
+
+		public void busy() {
+		}
+
+	}
+
+	@PermitAll
+	static class RolesAllowedMethod {
+
+		@RolesAllowed("CLERK")
+		@DistributedLock(fallback = "busy")
+		public void print() {
+		}
+
+		public void busy() {
 		}
 
 	}
@@ -456,6 +536,7 @@ class AuthorizationTests {
 	static class Deferred {
 
 		@RequiresRoles(CLERK)
+		@PreAuthorize(IS_CLERK)
 		@DistributedLock(name = "reports", waitTime = 0, fallback = "busy")
 		public CompletableFuture<String> print() {
 			return CompletableFuture.completedFuture("printed");
