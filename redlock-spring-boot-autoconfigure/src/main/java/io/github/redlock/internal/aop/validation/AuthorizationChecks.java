@@ -170,7 +170,9 @@ final class AuthorizationChecks {
 									+ " if the class has the lock annotation, and not final. If the bean has a JDK proxy, also"
 									+ " declare the fallback in its interface."
 									+ " Alternatively, run the authorization before the lock by giving its advisor the order 0: "
-									+ authorization.library.reordering);
+									+ authorization.library.reordering
+									+ ". The lock advice must keep a higher order. Prefer this fix if the method returns a future or a"
+									+ " publisher, because its fallback can run on a thread that has no user");
 			}
 		}
 	}
@@ -238,8 +240,9 @@ final class AuthorizationChecks {
 
 		/**
 		 * Return why a fallback is less protected than its method, or {@code null}. A
-		 * class often requires only a login, and its method a role. The advisor then
-		 * applies to a fallback without an annotation, but would not check that role.
+		 * class often requires only authentication, and its method a role. The advisor
+		 * then applies to a fallback without an annotation, but would not check that
+		 * role.
 		 */
 		@Nullable String findGap(Method method, Method fallback, Class<?> type) {
 			if (!appliesTo(fallback, type)) {
