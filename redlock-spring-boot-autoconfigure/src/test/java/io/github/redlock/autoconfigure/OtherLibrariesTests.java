@@ -28,6 +28,7 @@ import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -92,6 +93,25 @@ class OtherLibrariesTests {
 		this.runner.withBean(Advisors.class)
 			.run((context) -> assertThat(context.getBean(Advisors.class).all())
 				.hasAtLeastOneElementOfType(DistributedLockAdvisor.class));
+	}
+
+	@Test
+	void postProcessorCanUseCreatorAndAdvisors() {
+		this.runner.withBean(DefaultReports.class).withBean(BeanFactoryPostProcessor.class, () -> (beanFactory) -> {
+			beanFactory.getBeanDefinition(AopConfigUtils.AUTO_PROXY_CREATOR_BEAN_NAME)
+				.setBeanClassName(DefaultAdvisorAutoProxyCreator.class.getName());
+			assertThat(beanFactory.getBeansOfType(Advisor.class)).hasSize(1);
+		})
+			.withPropertyValues("spring.aop.auto=false")
+			.run((context) -> assertThat(context.getBean(Reports.class).isLocked()).isTrue());
+	}
+
+	@Test
+	void keepsCustomCreatorWithSpringsName() {
+		this.runner.withPropertyValues("spring.aop.auto=false")
+			.withBean(AopConfigUtils.AUTO_PROXY_CREATOR_BEAN_NAME, DefaultAdvisorAutoProxyCreator.class)
+			.withBean(DefaultReports.class)
+			.run((context) -> assertThat(context.getBean(Reports.class).isLocked()).isTrue());
 	}
 
 	/**
