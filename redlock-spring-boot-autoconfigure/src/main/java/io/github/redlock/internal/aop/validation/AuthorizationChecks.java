@@ -35,6 +35,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Rejects a lock that would let a caller bypass an authorization check.
@@ -57,6 +58,9 @@ final class AuthorizationChecks {
 
 	private final ListableBeanFactory beanFactory;
 
+	/** Looked up once, because the lookup inspects every bean. */
+	private final SingletonSupplier<List<Authorization>> declared = SingletonSupplier.of(this::findDeclared);
+
 	AuthorizationChecks(ListableBeanFactory beanFactory) {
 		this.beanFactory = beanFactory;
 	}
@@ -66,7 +70,7 @@ final class AuthorizationChecks {
 	 * advisors. The proxy is checked again when it is created.
 	 */
 	void checkClass(Class<?> type, DistributedLockAdvisor lock) {
-		for (Authorization authorization : declaredAuthorizations()) {
+		for (Authorization authorization : this.declared.obtain()) {
 			for (Method method : LockAnnotations.lockedMethods(type)) {
 				if (authorization.order() >= lock.getOrder() && authorization.appliesTo(method, type)) {
 					checkFallbacks(method, type, lock, authorization, AuthorizationChecks::ifOverridable);
@@ -108,11 +112,9 @@ final class AuthorizationChecks {
 	 * annotations of the whole class.
 	 */
 	private void checkHiddenAnnotations(Advised proxy, Class<?> type) {
-		if (this.beanFactory.getBeanNamesForType(DefaultAdvisorAutoProxyCreator.class, true, false).length == 0) {
-			return;
-		}
-		for (Authorization authorization : declaredAuthorizations()) {
-			if (proxy.indexOf(authorization.advisor) >= 0) {
+		for (Authorization authorization : this.declared.obtain()) {
+			if (proxy.indexOf(authorization.advisor) >= 0 || this.beanFactory
+				.getBeanNamesForType(DefaultAdvisorAutoProxyCreator.class, true, false).length == 0) {
 				continue;
 			}
 			Stream.of(proxy.getProxiedInterfaces())
@@ -178,7 +180,7 @@ final class AuthorizationChecks {
 	}
 
 	/** Return the known advisors among the beans, without creating any other advisor. */
-	private List<Authorization> declaredAuthorizations() {
+	private List<Authorization> findDeclared() {
 		return Authorization.among(Stream
 			.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.beanFactory, Advisor.class, true, false))
 			.filter((name) -> Library.of(this.beanFactory.getType(name, false)).isPresent())
