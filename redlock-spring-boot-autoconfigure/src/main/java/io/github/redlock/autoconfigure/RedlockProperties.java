@@ -201,8 +201,8 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 	 *
 	 * @param order Order of the lock advice. Must be lower than the order of the
 	 * transaction advice, so that transactions commit before the lock is released. Should
-	 * be higher than the order of any authorization advice, so that it also covers
-	 * fallback methods.
+	 * be higher than the order of any authorization advice, so that the authorization
+	 * also covers fallback methods.
 	 *
 	 */
 	public record Annotation(@DefaultValue(DEFAULT_ORDER) int order) {
