@@ -5,6 +5,8 @@
 
 package io.github.redlock.security;
 
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -120,6 +122,16 @@ class AuthorizationTests {
 		setup.runner()
 			.withBean(Covered.class, Covered::new, (definition) -> definition.setLazyInit(true))
 			.run(fallbackAdmitsOnlyClerk(setup));
+	}
+
+	@Test
+	void checksEachClassOfPrototype() {
+		Iterator<Reports> instances = List.<Reports>of(new Uncovered(), new Covered()).iterator();
+		Setup.GLOBAL_METHOD_SECURITY.runner()
+			.withBean(Reports.class, instances::next, (definition) -> definition.setScope("prototype"))
+			.withBean("first", Printer.class)
+			.withBean("second", Printer.class)
+			.run(failsWith("does not apply to the fallback"));
 	}
 
 	@Test
