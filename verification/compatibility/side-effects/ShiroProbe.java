@@ -18,13 +18,20 @@ import org.apache.shiro.subject.Subject;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.transaction.annotation.Transactional;
 
 /** Adds Apache Shiro's authorization to {@link Probe}, and prints whether a caller without the role is rejected. */
 @Configuration(proxyBeanMethods = false)
 public class ShiroProbe {
 
 	@Bean
-	static Realm realm() {
+	static Staff staff() {
+		return new DefaultStaff();
+	}
+
+	/** Shiro creates its realm, and thus the injected service, while Spring is still creating the post-processors. */
+	@Bean
+	static Realm realm(Staff staff) {
 		SimpleAccountRealm realm = new SimpleAccountRealm("staff");
 		realm.addAccount("ann", "unused", "clerk");
 		realm.addAccount("bob", "unused", "driver");
@@ -61,6 +68,21 @@ public class ShiroProbe {
 			.authenticated(true)
 			.sessionCreationEnabled(false)
 			.buildSubject();
+	}
+
+	interface Staff {
+
+		void hire();
+
+	}
+
+	static class DefaultStaff implements Staff {
+
+		@Override
+		@Transactional
+		public void hire() {
+		}
+
 	}
 
 	static class Reports {

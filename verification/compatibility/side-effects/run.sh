@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Starts typical applications with and without the starter, and compares their beans, advisors, auto-configurations and
-# warnings. Fails on any difference that expected.txt does not list. ../run.sh calls this script after installing the starter.
+# warnings, including the beans that Spring creates before all post-processors exist. Fails on any difference that expected.txt does
+# not list. ../run.sh calls this script after installing the starter.
 #
 # The suite "side-effects-feign" compares a web application with a Feign client, including the parameters that its server
 # receives. The suite "displaced-jedis" instead checks the application whose Jedis comes from another module.
@@ -23,11 +24,13 @@ facts() {
 		-Dredlock.version="$version" org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath \
 		-Dmdep.outputFile="$file.classpath"
 	javac -proc:none -cp "$(< "$file.classpath")" -d "$file.classes" "${sources[@]}"
-	# The node is never contacted successfully, so the library's own log is turned off.
+	# The node is never contacted successfully, so the library's own log is turned off. The warning about an early bean is
+	# reduced to that bean's name, because it also names the post-processor that happens to be in creation.
 	java -XX:TieredStopAtLevel=1 -cp "$file.classes:$(< "$file.classpath")" com.example.Probe --redlock.nodes=127.0.0.1:1 \
 		"${@:2}" --spring.main.banner-mode=off --logging.level.root=warn --logging.level.io.github.redlock=off \
 		--logging.level.org.springframework.data.repository.config.RepositoryConfigurationDelegate=info \
-		'--logging.pattern.console=log %logger{0} %replace(%m){"[0-9]+ ms", ""}%n' | sort -u > "$file.txt" ||
+		'--logging.pattern.console=log %logger{0} %replace(%m){"[0-9]+ ms", ""}%n' |
+		sed -E "s/^log .* Bean '(.*)' of type .* is not eligible for getting processed by all.*/early \1/" | sort -u > "$file.txt" ||
 		{ cat "$file.txt"; return 1; }
 }
 
@@ -89,12 +92,14 @@ check_feign() {
 check_shiro() {
 	local profiles
 	sources+=("$here/ShiroProbe.java")
-	# Spring warns about each of Shiro's beans in any case, and names the post-processor that happens to be created first.
-	compare shiro starter --spring.main.sources=com.example.ShiroProbe --caching=false --server.address=127.0.0.1 --server.port=0 \
-		--logging.level.org.springframework.context.support=error
+	compare shiro starter --spring.main.sources=com.example.ShiroProbe --caching=false --server.address=127.0.0.1 --server.port=0
 	for profiles in shiro shiro,starter; do
 		if ! grep -qx 'rejected the caller without the role' "$out/$profiles.txt"; then
 			echo "$boot $profiles: Shiro did not reject the caller without the role. See $out/$profiles.txt"
+			failed=1
+		fi
+		if ! grep -qx 'early staff' "$out/$profiles.txt" || ! grep -q '^advisor staff .*Transaction' "$out/$profiles.txt"; then
+			echo "$boot $profiles: the realm's service is not both early and transactional. See $out/$profiles.txt"
 			failed=1
 		fi
 	done
