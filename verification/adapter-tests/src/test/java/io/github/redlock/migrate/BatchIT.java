@@ -45,7 +45,8 @@ class BatchIT extends AbstractMigrationIT {
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration(excludeName = { "com.baomidou.lock.spring.boot.autoconfigure.LockAutoConfiguration",
-			"com.baomidou.lock.spring.boot.autoconfigure.RedissonLockAutoConfiguration" })
+			"com.baomidou.lock.spring.boot.autoconfigure.RedissonLockAutoConfiguration",
+			"cn.dev33.satoken.aop.SaAopPointcutAdvisorBeanRegister" })
 	@EnableBatchProcessing
 	static class Instance {
 

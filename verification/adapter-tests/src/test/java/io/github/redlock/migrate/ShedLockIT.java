@@ -46,7 +46,8 @@ class ShedLockIT extends AbstractMigrationIT {
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration(excludeName = { "com.baomidou.lock.spring.boot.autoconfigure.LockAutoConfiguration",
-			"com.baomidou.lock.spring.boot.autoconfigure.RedissonLockAutoConfiguration" })
+			"com.baomidou.lock.spring.boot.autoconfigure.RedissonLockAutoConfiguration",
+			"cn.dev33.satoken.aop.SaAopPointcutAdvisorBeanRegister" })
 	@EnableSchedulerLock(defaultLockAtMostFor = "10m")
 	static class Instance {
 

@@ -233,7 +233,7 @@ class AuthorizationTests {
 		});
 	}
 
-	private static ApplicationContextRunner runner(Class<?> configuration) {
+	static ApplicationContextRunner runner(Class<?> configuration) {
 		return new ApplicationContextRunner().withPropertyValues("redlock.mode=in-memory")
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class,
 					DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
@@ -258,7 +258,7 @@ class AuthorizationTests {
 		assertThatThrownBy(call::run).isInstanceOfAny(AuthorizationException.class, AccessDeniedException.class);
 	}
 
-	private static ContextConsumer<AssertableApplicationContext> failsWith(String... texts) {
+	static ContextConsumer<AssertableApplicationContext> failsWith(String... texts) {
 		return (context) -> {
 			assertThat(context).hasFailed();
 			assertThat(NestedExceptionUtils.getMostSpecificCause(context.getStartupFailure())).isInstanceOfSatisfying(

@@ -40,11 +40,11 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * Rejects a lock that would let a caller bypass an authorization check.
  * <p>
- * The advisors of Apache Shiro and of {@code @EnableGlobalMethodSecurity} have the lowest
- * precedence by default, so they run inside the lock. A call that does not get the lock
- * never reaches them, and goes to the fallback method instead. Such an advisor must
- * therefore also apply to the fallback. Both are recognized by their class names, because
- * the library does not depend on them.
+ * The advisors of Apache Shiro, Sa-Token and {@code @EnableGlobalMethodSecurity} have the
+ * lowest precedence by default, so they run inside the lock. A call that does not get the
+ * lock never reaches them, and goes to the fallback method instead. Such an advisor must
+ * therefore also apply to the fallback. The advisors are recognized by their class names,
+ * because the library does not depend on them.
  */
 final class AuthorizationChecks {
 
@@ -54,7 +54,11 @@ final class AuthorizationChecks {
 					"define the AuthorizationAttributeSourceAdvisor bean yourself, and call its setOrder(0)"),
 			new Library("org.springframework.security.access.intercept.aopalliance.MethodSecurityMetadataSourceAdvisor",
 					List.of("org.springframework.security.access.", "jakarta.annotation.security."),
-					"set order = 0 in @EnableGlobalMethodSecurity"));
+					"set order = 0 in @EnableGlobalMethodSecurity"),
+			new Library("cn.dev33.satoken.aop.SaAroundAnnotationPointcutAdvisor",
+					List.of("cn.dev33.satoken.annotation."),
+					"in a static BeanFactoryPostProcessor bean, call beanFactory.getBeanDefinition("
+							+ "\"saAroundAnnotationHandlePointcutAdvisor\").getPropertyValues().add(\"order\", 0)"));
 
 	private final ListableBeanFactory beanFactory;
 
