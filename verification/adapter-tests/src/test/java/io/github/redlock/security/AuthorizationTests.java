@@ -99,6 +99,35 @@ class AuthorizationTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "SHIRO", "GLOBAL_METHOD_SECURITY" })
+	void rejectsFallbackOfClassWithOtherAnnotationsThanClassOfMethod(Setup setup) {
+		setup.runner().withBean(FallbackInSubclass.class).run(failsWith("annotations of another class"));
+		setup.runner().withBean(MethodInSubclass.class).run(failsWith("annotations of another class", "UserFallback"));
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "SHIRO", "GLOBAL_METHOD_SECURITY" })
+	void rejectsFallbackIfAnotherClassHidesAnnotationThatMethodRepeats(Setup setup) {
+		setup.runner().withBean(RelaxedByBean.class).run(failsWith("applies only the annotations of the class"));
+		setup.runner().withBean(TightenedByBean.class).run(failsWith("applies only the annotations of the class"));
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "SHIRO", "GLOBAL_METHOD_SECURITY" })
+	void acceptsHierarchyInWhichFallbackHasRuleOfMethod(Setup setup) {
+		for (Class<?> type : List.of(AnnotatedFallbackInSubclass.class, BothInSubclass.class, RepeatedInSubclass.class,
+				SameAnnotationsInSubclass.class, UnannotatedSubclass.class)) {
+			setup.runner().withBean(type).run(fallbackAdmitsOnlyClerk(setup));
+		}
+	}
+
+	/** Shiro applies the annotations of the bean's class to inherited methods too. */
+	@Test
+	void acceptsFallbackOfUnannotatedSuperclassWithShiro() {
+		Setup.SHIRO.runner().withBean(InheritedFallback.class).run(fallbackAdmitsOnlyClerk(Setup.SHIRO));
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "SHIRO", "GLOBAL_METHOD_SECURITY" })
 	void acceptsProtectedFallbackOfLockedClass(Setup setup) {
 		setup.runner().withBean(LockedClass.class).run(fallbackAdmitsOnlyClerk(setup));
 	}
@@ -482,6 +511,150 @@ class AuthorizationTests {
 		public String busy() {
 			return "busy";
 		}
+
+	}
+
+	@RequiresRoles(CLERK)
+	@PreAuthorize(IS_CLERK)
+	abstract static class ClerkMethod implements Reports {
+
+		@Override
+		@DistributedLock(name = "reports", waitTime = 0, fallback = "busy")
+		public String print() {
+			return "printed";
+		}
+
+	}
+
+	@RequiresRoles("user")
+	@PreAuthorize("isAuthenticated()")
+	static class FallbackInSubclass extends ClerkMethod {
+
+		public String busy() {
+			return "busy";
+		}
+
+	}
+
+	@RequiresRoles("user")
+	@PreAuthorize("isAuthenticated()")
+	static class AnnotatedFallbackInSubclass extends ClerkMethod {
+
+		@RequiresRoles(CLERK)
+		@PreAuthorize(IS_CLERK)
+		public String busy() {
+			return "busy";
+		}
+
+	}
+
+	@RequiresRoles(CLERK)
+	@PreAuthorize(IS_CLERK)
+	static class SameAnnotationsInSubclass extends ClerkMethod {
+
+		public String busy() {
+			return "busy";
+		}
+
+	}
+
+	static class UnannotatedSubclass extends ClerkMethod {
+
+		public String busy() {
+			return "busy";
+		}
+
+	}
+
+	abstract static class PlainFallback implements Reports {
+
+		public String busy() {
+			return "busy";
+		}
+
+	}
+
+	@RequiresRoles(CLERK)
+	@PreAuthorize(IS_CLERK)
+	static class InheritedFallback extends PlainFallback {
+
+		@Override
+		@RequiresRoles(CLERK)
+		@PreAuthorize(IS_CLERK)
+		@DistributedLock(name = "reports", waitTime = 0, fallback = "busy")
+		public String print() {
+			return "printed";
+		}
+
+	}
+
+	@RequiresRoles("user")
+	@PreAuthorize("isAuthenticated()")
+	abstract static class UserFallback implements Reports {
+
+		public String busy() {
+			return "busy";
+		}
+
+	}
+
+	@RequiresRoles(CLERK)
+	@PreAuthorize(IS_CLERK)
+	static class MethodInSubclass extends UserFallback {
+
+		@Override
+		@DistributedLock(name = "reports", waitTime = 0, fallback = "busy")
+		public String print() {
+			return "printed";
+		}
+
+	}
+
+	@RequiresRoles(CLERK)
+	@PreAuthorize(IS_CLERK)
+	static class BothInSubclass extends UserFallback {
+
+		@Override
+		@DistributedLock(name = "reports", waitTime = 0, fallback = "busy")
+		public String print() {
+			return "printed";
+		}
+
+		@Override
+		public String busy() {
+			return "busy";
+		}
+
+	}
+
+	@RequiresRoles(CLERK)
+	@PreAuthorize(IS_CLERK)
+	static class RepeatedInSubclass extends UserFallback {
+
+		@Override
+		@RequiresRoles(CLERK)
+		@PreAuthorize(IS_CLERK)
+		@DistributedLock(name = "reports", waitTime = 0, fallback = "busy")
+		public String print() {
+			return "printed";
+		}
+
+		@Override
+		public String busy() {
+			return "busy";
+		}
+
+	}
+
+	@RequiresRoles("user")
+	@PreAuthorize("isAuthenticated()")
+	static class RelaxedByBean extends RepeatedInSubclass {
+
+	}
+
+	@RequiresRoles(CLERK)
+	@PreAuthorize(IS_CLERK)
+	static class TightenedByBean extends ForUsers {
 
 	}
 

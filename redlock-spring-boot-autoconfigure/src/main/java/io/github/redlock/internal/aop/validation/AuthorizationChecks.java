@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.aop.validation;
 
+import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +34,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
@@ -215,12 +218,32 @@ final class AuthorizationChecks {
 		 * to synthesize a meta-annotation.
 		 */
 		Set<String> annotationsOn(AnnotatedElement... elements) {
-			return Stream.of(elements)
-				.flatMap((element) -> MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY).stream())
+			return Stream.of(elements).flatMap(this::find).map(Library::describe).collect(Collectors.toSet());
+		}
+
+		/**
+		 * Return the annotations that a class and each of its supertypes declare, nearest
+		 * first. A type is omitted if it has none, or the same as a nearer type.
+		 */
+		List<Set<String>> annotationsOfEachType(Class<?> type) {
+			return find(type)
+				.collect(Collectors.groupingBy(MergedAnnotation::getAggregateIndex, TreeMap::new,
+						Collectors.mapping(Library::describe, Collectors.toSet())))
+				.values()
+				.stream()
+				.distinct()
+				.toList();
+		}
+
+		private Stream<MergedAnnotation<Annotation>> find(AnnotatedElement element) {
+			return MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY)
+				.stream()
 				.filter((annotation) -> this.annotationPackages.stream()
-					.anyMatch(annotation.getType().getName()::startsWith))
-				.map((annotation) -> annotation.getType().getName() + annotation.asAnnotationAttributes())
-				.collect(Collectors.toSet());
+					.anyMatch(annotation.getType().getName()::startsWith));
+		}
+
+		private static String describe(MergedAnnotation<?> annotation) {
+			return annotation.getType().getName() + annotation.asAnnotationAttributes();
 		}
 
 	}
@@ -245,18 +268,41 @@ final class AuthorizationChecks {
 		}
 
 		/**
-		 * Return why a fallback is less protected than its method, or {@code null}. A
-		 * class often requires only authentication, and its method a role. The advisor
-		 * then applies to a fallback without an annotation, but would not check that
-		 * role.
+		 * Return why a fallback may be less protected than its method, or {@code null}.
+		 * The advisor also applies to a fallback that has only the annotations of a
+		 * class, but these can be weaker in two ways:
+		 * <ul>
+		 * <li>The class requires only authentication, and the method a role.</li>
+		 * <li>A class and its subclass require different roles, and each declares one of
+		 * the two methods.</li>
+		 * </ul>
+		 * The libraries disagree on whether the bean's class or the declaring class
+		 * counts, so a fallback must be covered either way.
 		 */
 		@Nullable String findGap(Method method, Method fallback, Class<?> type) {
 			if (!appliesTo(fallback, type)) {
 				return "does not apply to the fallback";
 			}
-			boolean weaker = this.library.annotationsOn(AopUtils.getMostSpecificMethod(fallback, type)).isEmpty()
-					&& !this.library.annotationsOn(type).containsAll(this.library.annotationsOn(method));
-			return weaker ? "applies only the annotations of the class to the fallback" : null;
+			Method implementation = AopUtils.getMostSpecificMethod(fallback, type);
+			if (!this.library.annotationsOn(implementation).isEmpty()) {
+				return null;
+			}
+			Class<?> declaring = implementation.getDeclaringClass();
+			Set<String> ofBean = nearestAnnotations(type).orElse(Set.of());
+			Set<String> required = this.library.annotationsOn(method);
+			if (!ofBean.containsAll(required) || !nearestAnnotations(declaring).orElse(ofBean).containsAll(required)) {
+				return "applies only the annotations of the class to the fallback";
+			}
+			if (!declaring.equals(AopUtils.getMostSpecificMethod(method, type).getDeclaringClass())
+					&& this.library.annotationsOfEachType(type).size() > 1) {
+				return "can apply the annotations of another class to the fallback, which " + declaring.getName()
+						+ " declares";
+			}
+			return null;
+		}
+
+		private Optional<Set<String>> nearestAnnotations(Class<?> type) {
+			return this.library.annotationsOfEachType(type).stream().findFirst();
 		}
 
 		/** Return whether a JDK proxy lacks an annotation that its target has. */
