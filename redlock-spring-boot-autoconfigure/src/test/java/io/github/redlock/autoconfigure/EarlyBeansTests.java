@@ -8,6 +8,8 @@ package io.github.redlock.autoconfigure;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.github.redlock.CurrentLock;
 import io.github.redlock.annotation.DistributedLock;
@@ -26,6 +28,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.context.annotation.Configurations;
 import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -42,19 +45,13 @@ import static org.mockito.Mockito.mock;
  */
 class EarlyBeansTests {
 
-	private static final Class<?>[] AUTO_CONFIGURATIONS = ImportCandidates
-		.load(AutoConfiguration.class, EarlyBeansTests.class.getClassLoader())
-		.getCandidates()
-		.stream()
-		.filter((name) -> name.startsWith("io.github.redlock."))
-		.map((name) -> ClassUtils.resolveClassName(name, EarlyBeansTests.class.getClassLoader()))
-		.toArray(Class<?>[]::new);
+	private static final Predicate<String> OURS = (name) -> name.startsWith("io.github.redlock.");
 
 	/** The singletons that exist when Spring has registered the post-processors. */
 	private final Set<String> early = new HashSet<>();
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner(Context::new)
-		.withConfiguration(AutoConfigurations.of(AUTO_CONFIGURATIONS))
+		.withConfiguration(autoConfigurations(OURS))
 		.withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
 		.withPropertyValues("redlock.mode=in-memory", "redlock.sets.other.key-prefix=other:",
 				"management.endpoints.web.exposure.include=redlock")
@@ -84,6 +81,33 @@ class EarlyBeansTests {
 				assertThat(this.early).contains("distributedLockAdvisor", "libraryAdvisor")
 					.doesNotContain("reports", "untypedFactory");
 			});
+	}
+
+	/**
+	 * Spring Boot orders an auto-configuration after another by moving the other forward,
+	 * together with its post-processors. If Actuator's post-processor precedes those of
+	 * Apache Shiro, the services of a realm lose their transactions.
+	 */
+	@Test
+	void otherAutoConfigurationsKeepTheirOrder() {
+		assertThat(sortedNames(autoConfigurations((name) -> true))).filteredOn(OURS.negate())
+			.anyMatch((name) -> name.endsWith(".MetricsAutoConfiguration"))
+			.anyMatch((name) -> name.endsWith(".DataRedisAutoConfiguration"))
+			.containsExactlyElementsOf(sortedNames(autoConfigurations(OURS.negate())));
+	}
+
+	private static AutoConfigurations autoConfigurations(Predicate<String> filter) {
+		ClassLoader loader = EarlyBeansTests.class.getClassLoader();
+		return AutoConfigurations.of(ImportCandidates.load(AutoConfiguration.class, loader)
+			.getCandidates()
+			.stream()
+			.filter(filter)
+			.map((name) -> ClassUtils.resolveClassName(name, loader))
+			.toArray(Class<?>[]::new));
+	}
+
+	private static List<String> sortedNames(AutoConfigurations configurations) {
+		return Stream.of(Configurations.getClasses(configurations)).map(Class::getName).toList();
 	}
 
 	private final class Context extends AnnotationConfigApplicationContext {
