@@ -27,7 +27,15 @@ import org.springframework.core.annotation.AliasFor;
  * scheduled time that is due, and then acquires the lock. The call is skipped if another
  * instance, or another execution of the same task, has reserved that time. A call that
  * does not obtain the lock gives its reservation back. A reservation expires one minute
- * after the following time. Any other call only acquires the lock.
+ * after the following time. Any other call is <em>manual</em>, and only acquires the
+ * lock.
+ * <p>
+ * A call inside a method that has already reserved its time is manual too, because only
+ * one instance runs that method. If one job calls another, the second therefore runs
+ * unless its lock is held. This does not apply if the calling method has several
+ * {@link #permits() permits}, or only a {@code @DistributedLock}, which reserves nothing.
+ * The calls of such a method reserve the time of the cron task, like those of a task
+ * without a lock.
  * <p>
  * This annotation is a composed {@link DistributedLock} that skips the method without
  * waiting if another instance holds the lock. If too few Redis nodes are available, a
@@ -77,7 +85,8 @@ public @interface ScheduledLock {
 	 * time, several instances run the task in each interval. A late start can skip the
 	 * next run, so give the scheduler enough threads.</li>
 	 * <li>If a cron task calls the method directly, as in a loop over tenants, a short
-	 * time is enough, because the scheduled time is reserved.</li>
+	 * time is enough, because the scheduled time is reserved, either by this call or by
+	 * the calling job.</li>
 	 * <li>If the times of a cron task cannot be reserved, for example because it calls
 	 * the method on another thread, use more than any instance can lag behind the
 	 * first.</li>

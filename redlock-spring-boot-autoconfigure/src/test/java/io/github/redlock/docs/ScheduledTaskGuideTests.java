@@ -42,7 +42,8 @@ import static org.mockito.Mockito.times;
 /** Runs the examples of the scheduled task guide. */
 @SpringJUnitConfig({ AopAutoConfiguration.class, ScheduledTaskGuideTests.Tasks.class,
 		ScheduledTaskGuideTests.Inventory.class, ScheduledTaskGuideTests.IndexJobs.class,
-		ScheduledTaskGuideTests.ConfigurableJob.class })
+		ScheduledTaskGuideTests.ConfigurableJob.class, ScheduledTaskGuideTests.CatalogImport.class,
+		ScheduledTaskGuideTests.SearchIndex.class })
 @AutoConfigureRedlock
 class ScheduledTaskGuideTests {
 
@@ -102,6 +103,12 @@ class ScheduledTaskGuideTests {
 	}
 
 	@Test
+	void jobCallsAnotherJob(@Autowired CatalogImport job) {
+		job.importCatalog();
+		then(this.work).should().update();
+	}
+
+	@Test
 	void jobWithLimitRuns() {
 		this.tasks.cleanUp();
 		then(this.work).should().deleteExpired();
@@ -148,6 +155,8 @@ class ScheduledTaskGuideTests {
 		void update();
 
 		void rebuild();
+
+		void load();
 
 	}
 
@@ -203,6 +212,36 @@ class ScheduledTaskGuideTests {
 		@DistributedLock(name = "index", waitTimeString = "30m")
 		public void rebuildIndex() {
 			this.index.rebuild();
+		}
+
+	}
+
+	static class CatalogImport {
+
+		@Autowired
+		private Work catalog;
+
+		@Autowired
+		private SearchIndex searchIndex;
+
+		@Scheduled(cron = "0 0 3 * * *", zone = "UTC")
+		@ScheduledLock(name = "catalog-import")
+		public void importCatalog() {
+			this.catalog.load();
+			this.searchIndex.update(); // Another bean, with @Scheduled and @ScheduledLock
+		}
+
+	}
+
+	static class SearchIndex {
+
+		@Autowired
+		private Work work;
+
+		@Scheduled(cron = "0 0 * * * *", zone = "UTC")
+		@ScheduledLock(name = "search-index")
+		public void update() {
+			this.work.update();
 		}
 
 	}

@@ -67,6 +67,9 @@ final class ReactiveSection {
 
 	private final @Nullable KeptLocks kept;
 
+	/** See {@link LockedCall#insideJob}. */
+	private final @Nullable CronExecution insideJob;
+
 	/** Completes to cancel the publisher of the method or its fallback. */
 	private final Sinks.Empty<Void> cancellation = Sinks.empty();
 
@@ -77,8 +80,9 @@ final class ReactiveSection {
 		this.failurePolicy = failurePolicy;
 		this.call = call;
 		this.adapter = adapter;
-		this.section = call.newSection(registry, context.getOrDefault(LockObservation.REACTOR_KEY, null),
-				context.getOrDefault(CronExecution.class, CronExecution.current()));
+		CronExecution execution = context.getOrDefault(CronExecution.class, CronExecution.current());
+		this.section = call.newSection(registry, context.getOrDefault(LockObservation.REACTOR_KEY, null), execution);
+		this.insideJob = call.insideJob(execution);
 		this.outer = context.<ScopeStack>getOrEmpty(ScopeStack.class).orElse(ScopeStack.EMPTY);
 		this.transaction = GuardedReactiveTransaction.findOrBegin(context);
 		this.kept = KeptLocks.find(context);
@@ -96,13 +100,15 @@ final class ReactiveSection {
 	}
 
 	/**
-	 * Store the current {@link CronExecution} of each subscriber in its context.
+	 * Store the current {@link CronExecution} of each subscriber in its context, unless
+	 * an enclosing job has stored one.
 	 * @param onSubscribe runs on the thread of each subscriber
 	 */
 	static Object attachCronExecution(Method method, Object result, Runnable onSubscribe) {
 		ReactiveAdapter adapter = adapter(method);
 		Flux<Object> attached = Flux.from(adapter.<Object>toPublisher(result))
-			.contextWrite((context) -> context.putNonNull(CronExecution.class, CronExecution.current()))
+			.contextWrite((context) -> context.hasKey(CronExecution.class) ? context
+					: context.putNonNull(CronExecution.class, CronExecution.current()))
 			.doFirst(onSubscribe);
 		return adapter.fromPublisher(adapter.isMultiValue() ? attached : attached.singleOrEmpty());
 	}
@@ -177,7 +183,8 @@ final class ReactiveSection {
 		if (this.transaction != null) {
 			scopes.scopes().forEach(this.transaction::guard);
 		}
-		Flux<Object> work = cancelable(() -> this.section.<@Nullable Object, Throwable>invoke(this.call::proceed))
+		Flux<Object> work = makeCallsManual(
+				cancelable(() -> this.section.<@Nullable Object, Throwable>invoke(this.call::proceed)))
 			.contextWrite((context) -> context.put(ScopeStack.class, this.outer.push(scopes)));
 		List<LockHandle> locks = this.section.locks(LockLossPolicy.INTERRUPT);
 		// Signal a lost lock by completing the Mono, because takeUntilOther does not
@@ -185,6 +192,27 @@ final class ReactiveSection {
 		// when the lock is released.
 		return locks.isEmpty() ? work
 				: work.takeUntilOther(Mono.create((lost) -> lost.onDispose(new LossWatch(locks, lost::success)::end)));
+	}
+
+	/**
+	 * Let the calls of a job's publisher see that its time is reserved. Reactive calls
+	 * find that in the context. Blocking calls find it on the subscribing thread, which
+	 * is still the scheduler's if the lock was granted quickly.
+	 */
+	private Flux<Object> makeCallsManual(Flux<Object> work) {
+		CronExecution inside = this.insideJob;
+		if (inside == null) {
+			return work;
+		}
+		return Flux.<Object>from((subscriber) -> {
+			CronExecution former = CronExecution.bind(inside);
+			try {
+				work.subscribe(subscriber);
+			}
+			finally {
+				CronExecution.bind(former);
+			}
+		}).contextWrite((context) -> context.put(CronExecution.class, inside));
 	}
 
 	private Publisher<Object> recover(Throwable error) {

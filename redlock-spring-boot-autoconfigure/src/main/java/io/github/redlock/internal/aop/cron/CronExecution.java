@@ -26,7 +26,15 @@ import org.springframework.scheduling.support.SimpleTriggerContext;
 /**
  * One execution of a cron task on this instance. Each {@code @ScheduledLock} call in it
  * reserves the latest time that is due. A late call therefore never requests an older
- * time, and a reservation can expire after the following time. Thread-safe.
+ * time, and a reservation can expire after the following time.
+ * <p>
+ * A method that has reserved its time sees the execution {@linkplain #insideJob() from
+ * the inside}, where calls are manual: they reserve nothing, and are not retried. Suppose
+ * that an import job calls an index job, which another instance has already run for that
+ * time. No other instance runs the import, so a reservation could only make it skip that
+ * call.
+ * <p>
+ * Thread-safe.
  */
 public final class CronExecution {
 
@@ -53,11 +61,18 @@ public final class CronExecution {
 
 	private final Instant planned;
 
+	private final boolean insideJob;
+
 	CronExecution(Runnable task, CronTrigger trigger, Clock clock, Instant planned) {
+		this(task, trigger, clock, planned, false);
+	}
+
+	private CronExecution(Runnable task, CronTrigger trigger, Clock clock, Instant planned, boolean insideJob) {
 		this.task = task;
 		this.trigger = trigger;
 		this.clock = clock;
 		this.planned = planned;
+		this.insideJob = insideJob;
 	}
 
 	/** Return the execution that is running on the current thread, if any. */
@@ -81,6 +96,16 @@ public final class CronExecution {
 		CronExecution former = CURRENT.get();
 		CURRENT.set(execution);
 		return former;
+	}
+
+	/** Return this execution as a method sees it that has reserved its time. */
+	public CronExecution insideJob() {
+		return this.insideJob ? this : new CronExecution(this.task, this.trigger, this.clock, this.planned, true);
+	}
+
+	/** Return whether an enclosing method has reserved its time, so calls are manual. */
+	public boolean isInsideJob() {
+		return this.insideJob;
 	}
 
 	/**

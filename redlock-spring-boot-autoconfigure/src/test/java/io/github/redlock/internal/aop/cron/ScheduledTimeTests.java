@@ -9,6 +9,7 @@ import java.lang.reflect.InaccessibleObjectException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,27 +60,35 @@ import reactor.core.publisher.Sinks;
 import org.springframework.aop.framework.AbstractAdvisingBeanPostProcessor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.NotReadablePropertyException;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.scheduling.support.CronTrigger;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
+import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.mockConstruction;
 
 /** Tests hourly tasks on several instances, in virtual time. */
@@ -397,6 +407,145 @@ class ScheduledTimeTests {
 			.satisfiesExactly(
 					(taken) -> assertThat(taken).contains("[job], because its scheduled time is already taken"),
 					(held) -> assertThat(held).contains("[job], because its lock is held"));
+	}
+
+	/** The outer job is due at 01:00, and calls whatever {@link Work#during} says. */
+	@Nested
+	class NestedCalls {
+
+		private final Work work = ScheduledTimeTests.this.work;
+
+		/** Let the first run of a job call the index job, and subscribe if necessary. */
+		private void callIndexOf(Instance instance) {
+			this.work.during = (name) -> {
+				if (name.equals("job") && instance.context.getBean(Index.class).update() instanceof Mono<?> mono) {
+					mono.subscribe();
+				}
+			};
+		}
+
+		/**
+		 * Run a job on one instance, after another has run the index job for that time.
+		 */
+		private void assertCallRuns(Class<?> index, Class<?>... beans) {
+			Instance other = start(index);
+			Instance caller = start(Stream.concat(Stream.of(index), Stream.of(beans)).toArray(Class<?>[]::new));
+			callIndexOf(caller);
+			assertThat(LogCapture.during(() -> at("01:00:00", other, caller))).isEmpty();
+			assertThat(this.work.runs).containsExactly("index", "job", "index");
+		}
+
+		static Stream<Arguments> jobs() {
+			return Stream.of(Job.class, AsyncJob.class, FutureJob.class, AsyncFutureJob.class, MonoJob.class)
+				.flatMap((job) -> Stream.of(BlockingIndex.class, AsyncIndex.class, MonoIndex.class)
+					.map((index) -> Arguments.of(job, index)));
+		}
+
+		@ParameterizedTest
+		@MethodSource("jobs")
+		void callRunsAlthoughAnotherInstanceHasRunThatJob(Class<?> job, Class<?> index) {
+			assertCallRuns(index, job);
+		}
+
+		@ParameterizedTest
+		@MethodSource("jobs")
+		void callRunsBehindTwoProxies(Class<?> job, Class<?> index) {
+			assertCallRuns(index, job, SecondProxyCreator.class);
+		}
+
+		@Test
+		void callRunsIfInnerProxyHasNoLock() {
+			assertCallRuns(BlockingIndex.class, Job.class, PlainInnerProxy.class);
+		}
+
+		@ParameterizedTest
+		@ValueSource(classes = { Job.class, AsyncJob.class, FutureJob.class, MonoJob.class })
+		void callRunsIfJobStaysOnThreadOfScheduler(Class<?> job) {
+			Instance other = start(BlockingIndex.class);
+			Instance caller = start(job, BlockingIndex.class);
+			callIndexOf(caller);
+			at("01:00:00", other);
+			// Run the callbacks while the scheduler's execution is still bound.
+			CronExecution former = CronExecution.bind(new CronExecution(mock(), new CronTrigger(HOURLY, ZoneOffset.UTC),
+					caller.scheduler.getClock(), START.plusSeconds(60)));
+			try {
+				at("01:00:01", caller);
+			}
+			finally {
+				CronExecution.bind(former);
+			}
+			assertThat(this.work.runs).containsExactly("index", "job", "index");
+		}
+
+		@Test
+		void publisherThatJobSubscribesToLaterRuns() {
+			Instance other = start(MonoIndex.class);
+			Instance caller = start(DelayedMonoJob.class, MonoIndex.class);
+			at("01:00:00", other, caller);
+			caller.context.getBean(DelayedMonoJob.class).resume();
+			at("01:00:01");
+			assertThat(this.work.runs).containsExactly("index", "index");
+		}
+
+		@Test
+		void publisherRunsIfAnotherCronTaskResumesJob() {
+			Instance other = start(MonoIndex.class);
+			Instance caller = start(DelayedMonoJob.class, MonoIndex.class, ResumingTask.class);
+			at("01:00:00", other, caller);
+			at("01:00:30", caller);
+			assertThat(this.work.runs).containsExactly("index", "index");
+			assertThat(reservations()).hasSize(2);
+		}
+
+		@Test
+		void callIsSkippedWhileLockIsHeld() {
+			Instance caller = start(Job.class, BlockingIndex.class);
+			callIndexOf(caller);
+			start(PlainLock.class).redlock.acquire("index", Duration.ofHours(1));
+			at("01:00:00", caller);
+			assertThat(this.work.runs).containsExactly("job");
+		}
+
+		@Test
+		void callsLeaveNoReservation() {
+			Instance instance = start(LockedTenantLoop.class, Importer.class);
+			at("01:00:00", instance, start(LockedTenantLoop.class, Importer.class));
+			assertThat(this.work.runs).containsExactly("large", "small");
+			assertThat(reservations()).containsExactly("scheduled-time:{job}:2026-01-01T01:00:00Z");
+			assertThat(instance.redlock.reservations()).extracting("entries", InstanceOfAssertFactories.MAP).hasSize(1);
+		}
+
+		@ParameterizedTest
+		@ValueSource(classes = { TenantLoop.class, TenantLoopWithPlainLock.class, TenantLoopWithPermits.class })
+		void callerThatSeveralInstancesRunReservesEachCall(Class<?> loop) {
+			at("01:00:00", start(loop, Importer.class), start(loop, Importer.class));
+			assertThat(this.work.runs).containsExactly("large", "small");
+		}
+
+		@Test
+		void callAfterFailedCallReserves() {
+			this.work.during = (name) -> Assert.state(!name.equals("large"), "The import has failed");
+			at("01:00:00", start(ForgivingLoop.class, Importer.class), start(ForgivingLoop.class, Importer.class));
+			assertThat(this.work.runs).containsExactly("large", "small");
+		}
+
+		/**
+		 * A reactive job is called at startup, so its inner call is the execution's
+		 * first.
+		 */
+		@Test
+		void callDoesNotRetry() {
+			Instance instance = start(MonoJob.class, Importer.class);
+			FakeCluster cluster = ScheduledTimeTests.this.cluster;
+			this.work.during = (name) -> {
+				cluster.nodes().forEach((node) -> node.refuse(true));
+				instance.context.getBean(Importer.class).run("tenant");
+			};
+			assertThat(LogCapture.during(() -> at("01:00:00", instance)))
+				.noneMatch((warning) -> warning.contains("waiting for a quorum"));
+			assertThat(ScheduledTimeTests.this.recorder.events("acquireFailed")).hasSize(1);
+		}
+
 	}
 
 	@Nested
@@ -968,6 +1117,142 @@ class ScheduledTimeTests {
 		@Scheduled(cron = HOURLY)
 		public void run() {
 			List.of("large", "small").forEach(this.importer::run);
+		}
+
+	}
+
+	static class LockedTenantLoop extends TenantLoop {
+
+		@Override
+		@Scheduled(cron = HOURLY)
+		@ScheduledLock(name = "job")
+		public void run() {
+			super.run();
+		}
+
+	}
+
+	static class TenantLoopWithPlainLock extends TenantLoop {
+
+		@Override
+		@Scheduled(cron = HOURLY)
+		@DistributedLock(name = "job")
+		public void run() {
+			super.run();
+		}
+
+	}
+
+	static class TenantLoopWithPermits extends TenantLoop {
+
+		@Override
+		@Scheduled(cron = HOURLY)
+		@ScheduledLock(name = "job", permits = 2)
+		public void run() {
+			super.run();
+		}
+
+	}
+
+	static class ForgivingLoop {
+
+		@Autowired
+		private Importer importer;
+
+		@Scheduled(cron = HOURLY)
+		public void run() {
+			catchThrowable(() -> this.importer.run("large"));
+			this.importer.run("small");
+		}
+
+	}
+
+	/** A job that other jobs call. */
+	abstract static class Index extends Task {
+
+		public abstract Object update();
+
+	}
+
+	static class BlockingIndex extends Index {
+
+		@Override
+		@Scheduled(cron = HOURLY)
+		@ScheduledLock(name = "index")
+		public String update() {
+			this.work.run("index");
+			return "done";
+		}
+
+	}
+
+	static class AsyncIndex extends Index {
+
+		@Async
+		@Override
+		@Scheduled(cron = HOURLY)
+		@ScheduledLock(name = "index")
+		public Future<String> update() {
+			this.work.run("index");
+			return CompletableFuture.completedFuture("done");
+		}
+
+	}
+
+	static class MonoIndex extends Index {
+
+		@Override
+		@Scheduled(cron = HOURLY)
+		@ScheduledLock(name = "index")
+		public Mono<Void> update() {
+			return Mono.fromRunnable(() -> this.work.run("index"));
+		}
+
+	}
+
+	static class DelayedMonoJob {
+
+		private final Sinks.Empty<Void> imported = Sinks.empty();
+
+		@Autowired
+		private MonoIndex index;
+
+		@Scheduled(cron = HOURLY)
+		@ScheduledLock(name = "job")
+		public Mono<Void> run() {
+			return this.imported.asMono().then(Mono.defer(this.index::update));
+		}
+
+		public void resume() {
+			this.imported.tryEmitEmpty();
+		}
+
+	}
+
+	static class ResumingTask {
+
+		@Autowired
+		private DelayedMonoJob job;
+
+		@Scheduled(cron = "30 0 * * * *")
+		public void run() {
+			this.job.resume();
+		}
+
+	}
+
+	/** Wraps the job in a proxy before the auto-proxy creator adds the lock. */
+	@ImportAutoConfiguration(AopAutoConfiguration.class)
+	static class PlainInnerProxy implements BeanPostProcessor, PriorityOrdered {
+
+		@Override
+		public Object postProcessAfterInitialization(Object bean, String beanName) {
+			return (bean instanceof Job) ? new ProxyFactory(bean).getProxy() : bean;
+		}
+
+		@Override
+		public int getOrder() {
+			return 0;
 		}
 
 	}
