@@ -84,6 +84,9 @@ public @interface ScheduledLock {
 	 * five minutes. Each instance counts from its own startup, so with a much shorter
 	 * time, several instances run the task in each interval. A late start can skip the
 	 * next run, so give the scheduler enough threads.</li>
+	 * <li>For a cron job that also runs once at startup, use {@code 0}, because that run
+	 * could otherwise keep the lock until after the next cron time. Each starting
+	 * instance may then run the job.</li>
 	 * <li>If a cron task calls the method directly, as in a loop over tenants, a short
 	 * time is enough, because the scheduled time is reserved, either by this call or by
 	 * the calling job.</li>

@@ -191,7 +191,8 @@ class ScheduledLockConfigurerTests {
 		this.runner.withBean(type)
 			.run((context) -> assertThat(context).getFailure()
 				.hasMessageContaining("'holdAtLeast' is not set, but it is required unless")
-				.hasStackTraceContaining("95% of the interval"));
+				.hasStackTraceContaining(
+						(type == AlsoAtStartup.class) ? "holdAtLeast = \"0\"" : "95% of the interval"));
 	}
 
 	@Test

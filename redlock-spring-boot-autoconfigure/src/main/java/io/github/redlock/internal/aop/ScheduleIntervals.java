@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -55,14 +56,37 @@ public final class ScheduleIntervals {
 
 	/** Return whether there are schedules, and each has a cron expression. */
 	public static boolean areAllCron(Set<Scheduled> schedules, StringValueResolver placeholders) {
-		return !schedules.isEmpty() && schedules.stream()
-			.allMatch((each) -> StringUtils.hasText(placeholders.resolveStringValue(each.cron())));
+		return !schedules.isEmpty() && schedules.stream().allMatch((each) -> isCron(each, placeholders));
+	}
+
+	private static boolean isCron(Scheduled schedule, StringValueResolver placeholders) {
+		return StringUtils.hasText(placeholders.resolveStringValue(schedule.cron()));
 	}
 
 	/**
-	 * Return an instruction with the {@code holdAtLeast} value for the given interval.
+	 * Return an instruction with the {@code holdAtLeast} value for schedules that are not
+	 * all cron schedules. The value never derives from a cron interval, because a run at
+	 * another time, such as at startup, would then hold the lock at the next cron time.
 	 */
-	public static String holdAdvice(Duration interval) {
+	public static String holdAdvice(Set<Scheduled> schedules, StringValueResolver placeholders) {
+		Set<Scheduled> others = schedules.stream()
+			.filter((each) -> !isCron(each, placeholders))
+			.collect(Collectors.toSet());
+		boolean hasCron = others.size() < schedules.size();
+		Optional<Duration> fixed = shortest(others, placeholders);
+		if (fixed.isPresent() && fixed.equals(shortest(schedules, placeholders))) {
+			return holdAdvice(fixed.get()) + (hasCron ? ". A cron time that falls within that hold is skipped" : "");
+		}
+		if (hasCron) {
+			return "Set holdAtLeast = \"0\", because a longer hold can make all instances skip the next cron time. Each cron time"
+					+ " still runs on one instance, but each starting instance may then run the job"
+					+ (fixed.isPresent() ? ", and repeat it at its fixed rate or delay" : "");
+		}
+		return "Set it to 95% of the interval or, if the task runs only once, to more than the time between the"
+				+ " startups of the first and the last instance";
+	}
+
+	private static String holdAdvice(Duration interval) {
 		Duration hold = interval.multipliedBy(HOLD_PERCENT).dividedBy(100).truncatedTo(ChronoUnit.MILLIS);
 		return "Set holdAtLeast = \"" + MessageValues.format(hold) + "\", which is " + HOLD_PERCENT
 				+ "% of the interval (" + MessageValues.format(interval)

@@ -90,6 +90,22 @@ class MinimumHoldTests {
 			.contains("holdAtLeast = \"" + hold + "\"");
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "0 0 3 * * *", "#{'0 0 3 * * *'}" })
+	void startupErrorAdvisesNoHoldForCronJobThatAlsoRunsAtStartup(String cron) {
+		assertThat(startupError(instance(CronAndDelayed.class).withPropertyValues("cron=" + cron, "delay=")))
+			.contains("holdAtLeast = \"0\"", "each starting instance may then run the job")
+			.doesNotContain("95%", "fixed rate");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "0 0 3 * * *, 57m, A cron time that falls within that hold is skipped",
+			"0 * * * * *, 0, repeat it at its fixed rate or delay" })
+	void startupErrorNeverDerivesHoldFromCronInterval(String cron, String hold, String consequence) {
+		assertThat(startupError(instance(CronAndDelayed.class).withPropertyValues("cron=" + cron, "delay=1h")))
+			.contains("holdAtLeast = \"" + hold + "\"", consequence);
+	}
+
 	@Test
 	void startupErrorExplainsMethodsWithoutInterval() {
 		assertThat(startupError(instance(Unscheduled.class))).contains("loop over tenants", "95% of the interval");
@@ -173,6 +189,16 @@ class MinimumHoldTests {
 
 	static class Delayed {
 
+		@Scheduled(initialDelay = 1, fixedDelayString = "${delay}")
+		@ScheduledLock(name = "job")
+		public void run() {
+		}
+
+	}
+
+	static class CronAndDelayed {
+
+		@Scheduled(cron = "${cron}")
 		@Scheduled(initialDelay = 1, fixedDelayString = "${delay}")
 		@ScheduledLock(name = "job")
 		public void run() {

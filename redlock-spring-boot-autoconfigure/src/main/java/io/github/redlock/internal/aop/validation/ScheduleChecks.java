@@ -76,19 +76,18 @@ final class ScheduleChecks {
 			.ifPresent((period) -> logger
 				.warn("{} is scheduled every {}, but holdAtLeast = {} keeps it locked for longer,"
 						+ " so executions are skipped on all instances. Ignore this warning if that is intended. {}",
-						task, MessageValues.format(period), MessageValues.format(holdAtLeast),
-						holdAdvice(schedules, period)));
+						task, MessageValues.format(period), MessageValues.format(holdAtLeast), holdAdvice(schedules)));
 	}
 
 	/**
 	 * A cron job does not need a hold of nearly its interval. After a late start, such a
 	 * hold would make all instances skip the next run.
 	 */
-	private String holdAdvice(Set<Scheduled> schedules, Duration interval) {
+	private String holdAdvice(Set<Scheduled> schedules) {
 		return ScheduleIntervals.areAllCron(schedules, this.placeholders)
 				? "Use @ScheduledLock without holdAtLeast, which reserves each scheduled time. If the job needs a hold,"
 						+ " choose more than any instance can lag behind the first, and well below the interval"
-				: ScheduleIntervals.holdAdvice(interval);
+				: ScheduleIntervals.holdAdvice(schedules, this.placeholders);
 	}
 
 	boolean foundScheduledLock() {

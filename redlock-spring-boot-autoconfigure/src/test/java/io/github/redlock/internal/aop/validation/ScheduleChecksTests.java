@@ -42,6 +42,7 @@ class ScheduleChecksTests {
 					.contains("cron()", "every 5m", "holdAtLeast = 10m", "without holdAtLeast")
 					.doesNotContain("95%"),
 				(warning) -> assertThat(warning).contains("rate()", "every 1m", "holdAtLeast = \"57s\""),
+				(warning) -> assertThat(warning).contains("atStartup()", "holdAtLeast = \"0\"").doesNotContain("95%"),
 				(warning) -> assertThat(warning).contains("delay()", "every 20s"),
 				(warning) -> assertThat(warning).contains("undefined()", "every 1m"));
 	}
@@ -56,6 +57,12 @@ class ScheduleChecksTests {
 		@Scheduled(cron = "0 0,5 3 * * *")
 		@ScheduledLock(name = "cron", holdAtLeast = "10m")
 		public void cron() {
+		}
+
+		@Scheduled(cron = "@hourly")
+		@Scheduled(initialDelay = 1000)
+		@ScheduledLock(name = "at-startup", holdAtLeast = "1h")
+		public void atStartup() {
 		}
 
 		@Scheduled(fixedRate = 1, timeUnit = TimeUnit.MINUTES)
