@@ -44,12 +44,12 @@ final class BuildTimeSettings implements BeanFactoryPostProcessor, EnvironmentAw
 		Map<String, String> settings = new TreeMap<>();
 		settings.put("redlock.mode", binder.bind("redlock.mode", Mode.class).orElseGet(() -> Mode.REDIS).name());
 		settings.put("redlock.sets", new TreeSet<>(RedlockProperties.currentSets(binder).keySet()).toString());
-		Map.of(TransactionConfiguration.FENCING_TABLE, false, TransactionConfiguration.DETECT_STALE_READS, true)
-			.forEach((name, byDefault) -> settings.put(name,
-					binder.bind(name, Boolean.class).orElseGet(() -> byDefault).toString()));
+		settings.put(TransactionConfiguration.FENCING_TABLE,
+				String.valueOf(TransactionConfiguration.usesFencingTable(environment)));
+		settings.put(TransactionConfiguration.DETECT_STALE_READS,
+				String.valueOf(TransactionConfiguration.detectsStaleReads(environment)));
 		settings.put(RedlockEndpointAutoConfiguration.ACCESS,
-				"unrestricted".equalsIgnoreCase(environment.getProperty(RedlockEndpointAutoConfiguration.ACCESS))
-						? "unrestricted" : "restricted");
+				RedlockEndpointAutoConfiguration.isUnrestricted(environment) ? "unrestricted" : "restricted");
 		return settings;
 	}
 

@@ -53,7 +53,7 @@ final class JedisFactoryBackOff implements ApplicationContextInitializer<Configu
 	private static boolean requestsConnection(Environment environment) {
 		return SpringRedisSettings.names(environment).stream().anyMatch((name) -> !name.equals("repositories"))
 				|| "true".equalsIgnoreCase(environment.getProperty("spring.data.redis.repositories.enabled"))
-				|| "redis".equalsIgnoreCase(environment.getProperty("spring.cache.type"));
+				|| "redis".equalsIgnoreCase(environment.getProperty("spring.cache.type", "").strip());
 	}
 
 }

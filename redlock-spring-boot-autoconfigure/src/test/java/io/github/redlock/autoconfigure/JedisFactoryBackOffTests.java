@@ -28,6 +28,7 @@ class JedisFactoryBackOffTests {
 			"io.lettuce org.json, spring.data.redis.password=a, false",
 			"io.lettuce org.json, spring.data.redis=unused, true",
 			"io.lettuce org.json, spring.cache.type=redis, false",
+			"io.lettuce org.json, spring.cache.type=${unset:Redis }, false",
 			"io.lettuce org.json, spring.data.redis.repositories.enabled=true, false",
 			"io.lettuce org.json, spring.data.redis.repositories.enabled=false, true", "org.json, other, false",
 			"io.lettuce org.json org.apache.commons.pool2, other, false" })

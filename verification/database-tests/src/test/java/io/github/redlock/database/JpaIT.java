@@ -614,6 +614,18 @@ class JpaIT {
 		}
 
 		@Test
+		void otherSpellingsEnableDetectionAndFencing() {
+			try (ConfigurableApplicationContext other = run(application().web(WebApplicationType.NONE)
+				.properties("redlock.transactions.detect-stale-reads=on", "redlock.fencing.jdbc.enabled=1",
+						"redlock.fencing.jdbc.initialize-schema=always"))) {
+				this.admin.execute("DELETE FROM redlock_fence");
+				Item stale = other.getBean(Items.class).findById(1L).orElseThrow();
+				assertThat(LogCapture.during(() -> other.getBean(Shop.class).buy(stale))).hasSize(1);
+				assertThat(this.admin.queryForList("SELECT token FROM redlock_fence")).hasSize(1);
+			}
+		}
+
+		@Test
 		void propertiesDisableDetectionAndEnableFencing() {
 			try (ConfigurableApplicationContext other = run(application().web(WebApplicationType.NONE)
 				.properties("redlock.transactions.detect-stale-reads=false", "redlock.fencing.jdbc.enabled=true",
