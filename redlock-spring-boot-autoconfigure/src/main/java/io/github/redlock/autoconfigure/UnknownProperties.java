@@ -38,10 +38,16 @@ import org.springframework.util.StringUtils;
  * Rejects unknown {@code redlock.*} properties, such as {@code pasword}. Spring Boot's
  * {@code ignoreUnknownFields} is not used, because that option also rejects valid indexed
  * list entries if another property source overrides them with a comma-separated list.
+ * <p>
+ * A known property below {@code spring} is rejected too. It would be ignored, so an
+ * application with its own Redis would lock there, with the default prefix and without
+ * fencing. Any other root can belong to the application, as in {@code app.redlock.nodes}.
  */
 final class UnknownProperties {
 
 	private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("redlock");
+
+	private static final ConfigurationPropertyName INDENTED = ConfigurationPropertyName.of("spring.redlock");
 
 	/**
 	 * The property sources in which unknown properties are tolerated. These sources may
@@ -62,7 +68,8 @@ final class UnknownProperties {
 
 	/**
 	 * Check all enumerable property sources.
-	 * @throws RedlockConfigurationException if a property is unknown
+	 * @throws RedlockConfigurationException if a property is unknown or below
+	 * {@code spring}
 	 */
 	static void check(Environment environment) {
 		// Many starters must be enabled with such a property, so users set it by habit.
@@ -77,8 +84,33 @@ final class UnknownProperties {
 			if (source instanceof IterableConfigurationPropertySource names) {
 				names.filter((name) -> PREFIX.isAncestorOf(name) && !name.equals(ENABLED))
 					.forEach((name) -> check(name, source));
+				names.filter(INDENTED::isAncestorOf).forEach((name) -> checkIndentation(name, source));
 			}
 		}
+	}
+
+	private static void checkIndentation(ConfigurationPropertyName name, ConfigurationPropertySource source) {
+		if (isKnown(name.subName(INDENTED.getNumberOfElements()))) {
+			throw new RedlockConfigurationException(
+					name + origin(name, source) + " would be ignored, because the properties of this library begin"
+							+ " with 'redlock', not with 'spring.redlock'.",
+					"In YAML, remove the indentation of the 'redlock:' block, so that it is at the same level as 'spring:'."
+							+ " Elsewhere, remove 'spring' from the name, as in " + name.subName(1) + ".");
+		}
+	}
+
+	/** Return whether a name without its root is a property of this library. */
+	private static boolean isKnown(ConfigurationPropertyName name) {
+		ResolvableType type = ResolvableType.forClass(RedlockProperties.class);
+		for (int i = 0; i < name.getNumberOfElements(); i++) {
+			ResolvableType member = member(type, name, i);
+			if (member == null) {
+				// An environment variable can split a name, as in KEY_PREFIX.
+				return isSetting(type.toClass(), name.subName(i).toString().replaceAll("[.-]", ""));
+			}
+			type = member;
+		}
+		return !type.toClass().isRecord() || type.toClass() == RedlockProperties.Node.class;
 	}
 
 	private static void check(ConfigurationPropertyName name, ConfigurationPropertySource source) {
