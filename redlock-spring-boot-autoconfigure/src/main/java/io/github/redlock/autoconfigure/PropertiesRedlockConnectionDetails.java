@@ -36,13 +36,6 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 
 	private static final int DEFAULT_SENTINEL_PORT = 26379;
 
-	/**
-	 * A host name, or an IPv6 address with an optional zone. Neither can hold
-	 * credentials.
-	 */
-	private static final Pattern HOST = Pattern
-		.compile("[\\p{L}\\d._-]+|\\[?[\\p{XDigit}.]*(:[\\p{XDigit}.]*){2,}(%[\\w.-]+)?]?");
-
 	private static final Pattern HOST_WITH_PORT = Pattern.compile("[\\w.-]+:\\d{1,5}");
 
 	private final String property;
@@ -137,7 +130,7 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		for (String text : texts) {
 			RedlockProperties.Node node = RedlockProperties.Node.of(text);
 			int port = (node.port() != null) ? node.port() : defaultPort;
-			rejectIf(!HOST.matcher(Objects.toString(node.host(), "")).matches() || port < 1 || port > RedisUrl.MAX_PORT,
+			rejectIf(!RedisUrl.isHost(node.host()) || port < 1 || port > RedisUrl.MAX_PORT,
 					property + "[" + addresses.size() + "] is not a valid address.",
 					"Use the format host:port, such as redis1.example.com:" + defaultPort + ".");
 			addresses.add(new Address(String.valueOf(node.host()), port));
@@ -164,7 +157,7 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		rejectIf(HOST_WITH_PORT.matcher(host).matches(), property + ".host must not include a port.",
 				"Set the port in " + property + ".port.");
 		// Do not repeat the value, because a malformed address often contains a password.
-		rejectIf(!HOST.matcher(host).matches(), property + " does not have a valid host name or IP address.",
+		rejectIf(!RedisUrl.isHost(host), property + " does not have a valid host name or IP address.",
 				"Use host:port, or a URL such as redis://user:password@host:port. In 'host', give only the name, and"
 						+ " use 'port' or 'url' for the rest. Set other options in their own properties.");
 		return RedisUrl.of(host, (node.port() != null) ? node.port() : RedisUrl.DEFAULT_PORT);

@@ -82,6 +82,18 @@ public final class ConfiguredNodes {
 	}
 
 	/**
+	 * Return the addresses and the database of each node, without credentials. They are
+	 * sorted, because the order of a list does not affect its locks.
+	 */
+	public List<String> locations() {
+		return Stream
+			.concat(this.dedicated.stream().map((node) -> NodeLocation.of(node.initial())),
+					this.factories.stream().map((node) -> NodeLocation.of(node.getValue())))
+			.sorted()
+			.toList();
+	}
+
+	/**
 	 * Check this list for duplicates and invalid SSL bundles, and warn about settings
 	 * that tolerate fewer failures than they appear to.
 	 * @param quarantine whether the restart quarantine is enabled

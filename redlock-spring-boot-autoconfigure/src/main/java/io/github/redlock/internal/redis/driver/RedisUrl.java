@@ -36,6 +36,17 @@ public record RedisUrl(boolean tls, String host, int port, @Nullable String user
 
 	private static final Pattern DATABASE = Pattern.compile("/\\d{1,9}");
 
+	private static final Pattern HOST = Pattern
+		.compile("[\\p{L}\\d._-]+|\\[?[\\p{XDigit}.]*(:[\\p{XDigit}.]*){2,}(%[\\w.-]+)?]?");
+
+	/**
+	 * Return whether a text is a host name, or an IPv6 address with an optional zone.
+	 * Neither can hold credentials.
+	 */
+	public static boolean isHost(@Nullable String text) {
+		return text != null && HOST.matcher(text).matches();
+	}
+
 	public static RedisUrl of(String host, int port) {
 		return new RedisUrl(false, host, port, null, null, null);
 	}

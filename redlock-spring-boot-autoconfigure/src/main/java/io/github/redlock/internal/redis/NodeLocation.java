@@ -1,0 +1,89 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.redis;
+
+import java.util.Collection;
+import java.util.stream.Collectors;
+
+import io.github.redlock.internal.redis.driver.NodeConnection;
+import io.github.redlock.internal.redis.driver.RedisUrl;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.data.redis.connection.NamedNode;
+import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisConfiguration;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisNode;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.RedisSocketConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Describes where a node stores its locks, so that an operator can compare two instances.
+ * A description comes from the settings alone, and contains no credentials. It never uses
+ * the {@code toString()} of a foreign object, which can contain or even fetch them.
+ */
+final class NodeLocation {
+
+	private NodeLocation() {
+	}
+
+	/** Describe a factory of the application, as far as its public methods allow. */
+	static String of(RedisConnectionFactory factory) {
+		if (factory instanceof LettuceConnectionFactory lettuce) {
+			return of(lettuce.getSentinelConfiguration(), lettuce.getClusterConfiguration(),
+					lettuce.getSocketConfiguration(), lettuce.getHostName(), lettuce.getPort(), lettuce.getDatabase());
+		}
+		if (factory instanceof JedisConnectionFactory jedis) {
+			return of(jedis.getSentinelConfiguration(), jedis.getClusterConfiguration(), null, jedis.getHostName(),
+					jedis.getPort(), jedis.getDatabase());
+		}
+		return "an address that " + ClassUtils.getUserClass(factory).getName() + " does not reveal";
+	}
+
+	/** Describe a node to which the library opens its own connections. */
+	static String of(NodeConnection node) {
+		RedisConfiguration servers = node.servers();
+		return of((servers instanceof RedisSentinelConfiguration sentinels) ? sentinels : null,
+				(servers instanceof RedisClusterConfiguration cluster) ? cluster : null, null, node.host(), node.port(),
+				node.database());
+	}
+
+	private static String of(@Nullable RedisSentinelConfiguration sentinels,
+			@Nullable RedisClusterConfiguration cluster, @Nullable RedisSocketConfiguration socket,
+			@Nullable String host, int port, int database) {
+		if (cluster != null) {
+			return "cluster " + addresses(cluster.getClusterNodes());
+		}
+		String server = (socket != null) ? "socket " + socket.getSocket() : address(host, port);
+		if (sentinels != null) {
+			NamedNode master = sentinels.getMaster();
+			server = "master '" + ((master != null) ? master.getName() : "") + "' of the Sentinels "
+					+ addresses(sentinels.getSentinels());
+		}
+		return server + " (database " + database + ")";
+	}
+
+	private static String addresses(Collection<RedisNode> nodes) {
+		return nodes.stream()
+			.map((node) -> address(node.getHost(), node.getPort()))
+			.sorted()
+			.collect(Collectors.joining(", ", "[", "]"));
+	}
+
+	/**
+	 * Hide a malformed host, which can be a URL with a password in the wrong property.
+	 */
+	private static String address(@Nullable String host, @Nullable Integer port) {
+		if (host == null || !RedisUrl.isHost(host)) {
+			return "<invalid host>:" + port;
+		}
+		return ((host.contains(":") && !host.startsWith("[")) ? "[" + host + "]" : host) + ":" + port;
+	}
+
+}
