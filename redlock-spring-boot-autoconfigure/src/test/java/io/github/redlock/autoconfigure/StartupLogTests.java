@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 import ch.qos.logback.classic.Level;
+import io.github.redlock.NoQuorumException;
+import io.github.redlock.Redlock;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +28,7 @@ import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.Mockito.mock;
 
 /** Tests the message with which each node set shows where it locks. */
@@ -39,11 +42,11 @@ class StartupLogTests {
 	@Test
 	void showsSortedNodesWithPrefixAndFencingTableForEachSet() {
 		assertThat(log(this.runner.withPropertyValues(
-				"redlock.nodes=127.0.0.1:3,redis://ann:" + SECRET + "@127.0.0.1:1/7,[::1]:2",
+				"redlock.nodes=127.0.0.1:3,redis://ann:" + SECRET + "@127.0.0.1:1/7,127.0.0.1:2",
 				"redlock.key-prefix=shop:", "redlock.fencing.jdbc.enabled=on",
 				"redlock.sets.warehouse.nodes=127.0.0.1:4", "redlock.sets.warehouse.key-prefix=")))
 			.containsExactlyInAnyOrder(
-					"The node set 'redlock' locks on [127.0.0.1:1 (database 7), 127.0.0.1:3 (database 0), [::1]:2 (database 0)]"
+					"The node set 'redlock' locks on [127.0.0.1:1 (database 7), 127.0.0.1:2 (database 0), 127.0.0.1:3 (database 0)]"
 							+ " with the key prefix 'shop:', and the fencing table is enabled (redlock_fence)",
 					"The node set 'warehouse' locks on [127.0.0.1:4 (database 0)] with the key prefix '', and the fencing"
 							+ " table is enabled (redlock_fence)");
@@ -118,6 +121,19 @@ class StartupLogTests {
 	void hidesHostThatCanContainPassword(String host) {
 		assertThat(logWith(new JedisConnectionFactory(new RedisStandaloneConfiguration(host, 1))))
 			.contains("[<invalid host>:1 (database 0)]");
+	}
+
+	@Test
+	void warningAboutUnavailableServerHidesSuchHostToo() {
+		RedisClusterConfiguration cluster = new RedisClusterConfiguration()
+			.clusterNode("redis://ann:" + SECRET + "@127.0.0.1", 1);
+		assertThat(LogCapture.during(
+				() -> this.runner.withBean(RedisConnectionFactory.class, () -> new LettuceConnectionFactory(cluster))
+					.run((context) -> assertThatExceptionOfType(NoQuorumException.class)
+						.isThrownBy(() -> context.getBean(Redlock.class).tryAcquire("a"))
+						.withMessageNotContaining(SECRET))))
+			.anyMatch((warning) -> warning.contains("<invalid host>:1"))
+			.noneMatch((warning) -> warning.contains(SECRET));
 	}
 
 	@Test

@@ -6,10 +6,11 @@
 package io.github.redlock.internal.redis;
 
 import java.util.Collection;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
+import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.internal.redis.driver.NodeConnection;
-import io.github.redlock.internal.redis.driver.RedisUrl;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.NamedNode;
@@ -76,14 +77,8 @@ final class NodeLocation {
 			.collect(Collectors.joining(", ", "[", "]"));
 	}
 
-	/**
-	 * Hide a malformed host, which can be a URL with a password in the wrong property.
-	 */
 	private static String address(@Nullable String host, @Nullable Integer port) {
-		if (host == null || !RedisUrl.isHost(host)) {
-			return "<invalid host>:" + port;
-		}
-		return ((host.contains(":") && !host.startsWith("[")) ? "[" + host + "]" : host) + ":" + port;
+		return new Address(Objects.requireNonNullElse(host, ""), Objects.requireNonNullElse(port, 0)).toString();
 	}
 
 }

@@ -32,9 +32,12 @@ public record Address(String host, int port) {
 		}
 	}
 
+	/**
+	 * Hide a malformed host, which can be a URL with a password in the wrong property.
+	 */
 	@Override
 	public String toString() {
-		return this.host + ":" + this.port;
+		return (RedisUrl.isHost(this.host) ? this.host : "<invalid host>") + ":" + this.port;
 	}
 
 }
