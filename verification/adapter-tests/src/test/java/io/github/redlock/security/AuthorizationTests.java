@@ -115,7 +115,7 @@ class AuthorizationTests {
 	@EnumSource(names = { "SHIRO", "GLOBAL_METHOD_SECURITY" })
 	void acceptsHierarchyInWhichFallbackHasRuleOfMethod(Setup setup) {
 		for (Class<?> type : List.of(AnnotatedFallbackInSubclass.class, BothInSubclass.class, RepeatedInSubclass.class,
-				SameAnnotationsInSubclass.class, UnannotatedSubclass.class)) {
+				OverriddenFallback.class, SameAnnotationsInSubclass.class, UnannotatedSubclass.class)) {
 			setup.runner().withBean(type).run(fallbackAdmitsOnlyClerk(setup));
 		}
 	}
@@ -542,6 +542,15 @@ class AuthorizationTests {
 
 		@RequiresRoles(CLERK)
 		@PreAuthorize(IS_CLERK)
+		public String busy() {
+			return "busy";
+		}
+
+	}
+
+	static class OverriddenFallback extends AnnotatedFallbackInSubclass {
+
+		@Override
 		public String busy() {
 			return "busy";
 		}

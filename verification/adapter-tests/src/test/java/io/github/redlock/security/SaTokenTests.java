@@ -44,9 +44,10 @@ class SaTokenTests {
 					"getBeanDefinition(\"saAroundAnnotationHandlePointcutAdvisor\")"));
 	}
 
-	@Test
-	void rejectsFallbackThatHasOnlyWeakerAnnotationOfClass() {
-		this.runner.withBean(ForUsers.class).run(failsWith("applies only the annotations of the class"));
+	@ParameterizedTest
+	@ValueSource(classes = { ForUsers.class, Overriding.class })
+	void rejectsFallbackThatHasOnlyWeakerAnnotationOfClass(Class<?> type) {
+		this.runner.withBean(type).run(failsWith("applies only the annotations of the class"));
 	}
 
 	@ParameterizedTest
@@ -118,6 +119,16 @@ class SaTokenTests {
 
 	@SaCheckLogin
 	static class ForUsers extends Uncovered {
+
+		@Override
+		public void busy() {
+		}
+
+	}
+
+	/** Sa-Token ignores the annotation of an overridden method. */
+	@SaCheckLogin
+	static class Overriding extends Covered {
 
 		@Override
 		public void busy() {

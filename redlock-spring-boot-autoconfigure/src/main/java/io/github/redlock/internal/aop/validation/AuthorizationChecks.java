@@ -53,13 +53,13 @@ final class AuthorizationChecks {
 
 	private static final List<Library> LIBRARIES = List.of(
 			new Library("org.apache.shiro.spring.security.interceptor.AuthorizationAttributeSourceAdvisor",
-					List.of("org.apache.shiro.authz.annotation."),
+					List.of("org.apache.shiro.authz.annotation."), SearchStrategy.TYPE_HIERARCHY,
 					"define the AuthorizationAttributeSourceAdvisor bean yourself, and call its setOrder(0)"),
 			new Library("org.springframework.security.access.intercept.aopalliance.MethodSecurityMetadataSourceAdvisor",
 					List.of("org.springframework.security.access.", "jakarta.annotation.security."),
-					"set order = 0 in @EnableGlobalMethodSecurity"),
+					SearchStrategy.TYPE_HIERARCHY, "set order = 0 in @EnableGlobalMethodSecurity"),
 			new Library("cn.dev33.satoken.aop.SaAroundAnnotationPointcutAdvisor",
-					List.of("cn.dev33.satoken.annotation."),
+					List.of("cn.dev33.satoken.annotation."), SearchStrategy.DIRECT,
 					"in a static BeanFactoryPostProcessor bean, call beanFactory.getBeanDefinition("
 							+ "\"saAroundAnnotationHandlePointcutAdvisor\").getPropertyValues().add(\"order\", 0)"));
 
@@ -199,9 +199,11 @@ final class AuthorizationChecks {
 	 *
 	 * @param advisorClass the name of its advisor's class
 	 * @param annotationPackages the prefixes of the names of its annotations
+	 * @param methodSearch where the library looks for the annotations of a method
 	 * @param reordering how an application gives that advisor the order 0
 	 */
-	private record Library(String advisorClass, List<String> annotationPackages, String reordering) {
+	private record Library(String advisorClass, List<String> annotationPackages, SearchStrategy methodSearch,
+			String reordering) {
 
 		/** Return the library of an advisor's class or superclass, if it is known. */
 		static Optional<Library> of(@Nullable Class<?> advisorClass) {
@@ -218,7 +220,10 @@ final class AuthorizationChecks {
 		 * to synthesize a meta-annotation.
 		 */
 		Set<String> annotationsOn(AnnotatedElement... elements) {
-			return Stream.of(elements).flatMap(this::find).map(Library::describe).collect(Collectors.toSet());
+			return Stream.of(elements)
+				.flatMap((element) -> find(element, SearchStrategy.TYPE_HIERARCHY))
+				.map(Library::describe)
+				.collect(Collectors.toSet());
 		}
 
 		/**
@@ -226,7 +231,7 @@ final class AuthorizationChecks {
 		 * first. A type is omitted if it has none, or the same as a nearer type.
 		 */
 		List<Set<String>> annotationsOfEachType(Class<?> type) {
-			return find(type)
+			return find(type, SearchStrategy.TYPE_HIERARCHY)
 				.collect(Collectors.groupingBy(MergedAnnotation::getAggregateIndex, TreeMap::new,
 						Collectors.mapping(Library::describe, Collectors.toSet())))
 				.values()
@@ -235,8 +240,13 @@ final class AuthorizationChecks {
 				.toList();
 		}
 
-		private Stream<MergedAnnotation<Annotation>> find(AnnotatedElement element) {
-			return MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY)
+		/** Return whether this library finds one of its annotations on a method. */
+		boolean isAnnotated(Method method) {
+			return find(method, this.methodSearch).findAny().isPresent();
+		}
+
+		private Stream<MergedAnnotation<Annotation>> find(AnnotatedElement element, SearchStrategy search) {
+			return MergedAnnotations.from(element, search)
 				.stream()
 				.filter((annotation) -> this.annotationPackages.stream()
 					.anyMatch(annotation.getType().getName()::startsWith));
@@ -284,7 +294,7 @@ final class AuthorizationChecks {
 				return "does not apply to the fallback";
 			}
 			Method implementation = AopUtils.getMostSpecificMethod(fallback, type);
-			if (!this.library.annotationsOn(implementation).isEmpty()) {
+			if (this.library.isAnnotated(implementation)) {
 				return null;
 			}
 			Class<?> declaring = implementation.getDeclaringClass();
