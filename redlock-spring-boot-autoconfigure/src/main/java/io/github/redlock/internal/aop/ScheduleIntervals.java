@@ -72,7 +72,9 @@ public final class ScheduleIntervals {
 		Set<Scheduled> others = schedules.stream()
 			.filter((each) -> !isCron(each, placeholders))
 			.collect(Collectors.toSet());
-		boolean hasCron = others.size() < schedules.size();
+		boolean hasCron = schedules.stream()
+			.anyMatch((each) -> isCron(each, placeholders)
+					&& !Scheduled.CRON_DISABLED.equals(placeholders.resolveStringValue(each.cron())));
 		Optional<Duration> fixed = shortest(others, placeholders);
 		if (fixed.isPresent() && fixed.equals(shortest(schedules, placeholders))) {
 			return holdAdvice(fixed.get()) + (hasCron ? ". A cron time that falls within that hold is skipped" : "");

@@ -110,6 +110,8 @@ class MinimumHoldTests {
 	void startupErrorExplainsMethodsWithoutInterval() {
 		assertThat(startupError(instance(Unscheduled.class))).contains("loop over tenants", "95% of the interval");
 		assertThat(startupError(instance(Delayed.class).withPropertyValues("delay="))).contains("runs only once");
+		assertThat(startupError(instance(CronAndDelayed.class).withPropertyValues("cron=-", "delay=")))
+			.contains("runs only once");
 	}
 
 	@ParameterizedTest
