@@ -95,7 +95,7 @@ final class UnknownProperties {
 					name + origin(name, source) + " would be ignored, because the properties of this library begin"
 							+ " with 'redlock', not with 'spring.redlock'.",
 					"In YAML, remove the indentation of the 'redlock:' block, so that it is at the same level as 'spring:'."
-							+ " Elsewhere, remove 'spring' from the name, as in " + name.subName(1) + ".");
+							+ " Elsewhere, remove 'spring' from the start of the name.");
 		}
 	}
 

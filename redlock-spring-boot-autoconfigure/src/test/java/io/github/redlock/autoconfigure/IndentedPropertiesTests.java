@@ -68,7 +68,7 @@ class IndentedPropertiesTests {
 		assertThat(context).getFailure()
 			.isInstanceOfSatisfying(RedlockConfigurationException.class,
 					(ex) -> assertThat(ex.getMessage() + ex.getAction()).startsWith("spring.redlock.")
-						.contains("indentation", "as in redlock.")
+						.contains("indentation", "remove 'spring'")
 						.doesNotContain(SECRET));
 	}
 
