@@ -35,7 +35,7 @@ import org.springframework.core.annotation.AliasFor;
  * unless its lock is held. This does not apply if the calling method has several
  * {@link #permits() permits}, or only a {@code @DistributedLock}, which reserves nothing.
  * The calls of such a method reserve the time of the cron task, like those of a task
- * without a lock.
+ * without a lock, if they are made on the scheduler's thread.
  * <p>
  * This annotation is a composed {@link DistributedLock} that skips the method without
  * waiting if another instance holds the lock. If too few Redis nodes are available, a
