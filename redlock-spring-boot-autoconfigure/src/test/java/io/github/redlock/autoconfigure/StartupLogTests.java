@@ -24,6 +24,7 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.RedisSocketConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
@@ -145,6 +146,27 @@ class StartupLogTests {
 	@Test
 	void namesOnlyClassOfOtherFactory() {
 		assertThat(logWith(mock(RedisConnectionFactory.class, SECRET))).contains("an address that", "does not reveal");
+	}
+
+	@Test
+	void startsIfFactoryCannotAnswer() {
+		LettuceConnectionFactory factory = new LettuceConnectionFactory("127.0.0.1", 1) {
+
+			@Override
+			public String getHostName() {
+				throw new IllegalStateException("There is no current tenant");
+			}
+
+		};
+		factory.setEarlyStartup(false);
+		factory.setAutoStartup(false);
+		assertThat(logWith(factory)).contains("does not reveal");
+	}
+
+	@Test
+	void doesNotPassOffStaticMasterAsLocalServer() {
+		assertThat(logWith(new LettuceConnectionFactory(new RedisStaticMasterReplicaConfiguration("127.0.0.1", 1))))
+			.contains("also reported for any static master/replica setup");
 	}
 
 	private String logWith(RedisConnectionFactory factory) {

@@ -36,13 +36,23 @@ final class NodeLocation {
 
 	/** Describe a factory of the application, as far as its public methods allow. */
 	static String of(RedisConnectionFactory factory) {
-		if (factory instanceof LettuceConnectionFactory lettuce) {
-			return of(lettuce.getSentinelConfiguration(), lettuce.getClusterConfiguration(),
-					lettuce.getSocketConfiguration(), lettuce.getHostName(), lettuce.getPort(), lettuce.getDatabase());
+		try {
+			if (factory instanceof LettuceConnectionFactory lettuce) {
+				String location = of(lettuce.getSentinelConfiguration(), lettuce.getClusterConfiguration(),
+						lettuce.getSocketConfiguration(), lettuce.getHostName(), lettuce.getPort(),
+						lettuce.getDatabase());
+				// No public method tells that topology from a standalone server.
+				return location.startsWith("localhost:6379 ")
+						? location + ", which is also reported for any static master/replica setup" : location;
+			}
+			if (factory instanceof JedisConnectionFactory jedis) {
+				return of(jedis.getSentinelConfiguration(), jedis.getClusterConfiguration(), null, jedis.getHostName(),
+						jedis.getPort(), jedis.getDatabase());
+			}
 		}
-		if (factory instanceof JedisConnectionFactory jedis) {
-			return of(jedis.getSentinelConfiguration(), jedis.getClusterConfiguration(), null, jedis.getHostName(),
-					jedis.getPort(), jedis.getDatabase());
+		catch (RuntimeException ex) {
+			// A subclass can need a current tenant to answer, which must not fail the
+			// startup.
 		}
 		return "an address that " + ClassUtils.getUserClass(factory).getName() + " does not reveal";
 	}
