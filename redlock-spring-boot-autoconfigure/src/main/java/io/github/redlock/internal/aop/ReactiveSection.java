@@ -80,7 +80,7 @@ final class ReactiveSection {
 		this.failurePolicy = failurePolicy;
 		this.call = call;
 		this.adapter = adapter;
-		CronExecution execution = context.getOrDefault(CronExecution.class, CronExecution.current());
+		CronExecution execution = context.getOrDefault(CronExecution.class, executionOfSubscriber());
 		this.section = call.newSection(registry, context.getOrDefault(LockObservation.REACTOR_KEY, null), execution);
 		this.insideJob = call.insideJob(execution);
 		this.outer = context.<ScopeStack>getOrEmpty(ScopeStack.class).orElse(ScopeStack.EMPTY);
@@ -108,9 +108,20 @@ final class ReactiveSection {
 		ReactiveAdapter adapter = adapter(method);
 		Flux<Object> attached = Flux.from(adapter.<Object>toPublisher(result))
 			.contextWrite((context) -> context.hasKey(CronExecution.class) ? context
-					: context.putNonNull(CronExecution.class, CronExecution.current()))
+					: context.putNonNull(CronExecution.class, executionOfSubscriber()))
 			.doFirst(onSubscribe);
 		return adapter.fromPublisher(adapter.isMultiValue() ? attached : attached.singleOrEmpty());
+	}
+
+	/**
+	 * Return the execution of the subscribing thread, unless that thread is inside a job.
+	 * In {@code first.then(second)}, the first job can complete, and thus subscribe to
+	 * the second, before its own subscription has returned. Only the call of the second
+	 * method shows whether it was made inside the first.
+	 */
+	private static @Nullable CronExecution executionOfSubscriber() {
+		CronExecution current = CronExecution.current();
+		return (current != null && current.isInsideJob()) ? null : current;
 	}
 
 	static Object failed(Method method, RuntimeException error) {

@@ -54,6 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.MockedConstruction;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
@@ -519,6 +520,13 @@ class ScheduledTimeTests {
 		@ValueSource(classes = { TenantLoop.class, TenantLoopWithPlainLock.class, TenantLoopWithPermits.class })
 		void callerThatSeveralInstancesRunReservesEachCall(Class<?> loop) {
 			at("01:00:00", start(loop, Importer.class), start(loop, Importer.class));
+			assertThat(this.work.runs).containsExactly("large", "small");
+		}
+
+		/** The first publisher emits while it is being subscribed to. */
+		@Test
+		void publisherAfterCompletedPublisherReserves() {
+			at("01:00:00", start(ChainedLoop.class, FluxImporter.class), start(ChainedLoop.class, FluxImporter.class));
 			assertThat(this.work.runs).containsExactly("large", "small");
 		}
 
@@ -1150,6 +1158,27 @@ class ScheduledTimeTests {
 		@ScheduledLock(name = "job", permits = 2)
 		public void run() {
 			super.run();
+		}
+
+	}
+
+	static class FluxImporter extends Task {
+
+		@ScheduledLock(name = "import", key = "#tenant", holdAtLeast = "0")
+		public Flux<String> run(String tenant) {
+			return Flux.just(tenant).doOnNext(this.work::run);
+		}
+
+	}
+
+	static class ChainedLoop {
+
+		@Autowired
+		private FluxImporter importer;
+
+		@Scheduled(cron = HOURLY)
+		public void run() {
+			this.importer.run("large").next().thenMany(this.importer.run("small")).subscribe();
 		}
 
 	}
