@@ -59,6 +59,9 @@ final class UnknownProperties {
 
 	private static final ConfigurationPropertyName ENABLED = PREFIX.append("enabled");
 
+	/** The values that Spring converts to {@code true}. */
+	private static final Set<String> TRUE = Set.of("true", "on", "yes", "1");
+
 	private static final Logger logger = LoggerFactory.getLogger(UnknownProperties.class);
 
 	private static final Pattern DASH = Pattern.compile("-(.)");
@@ -73,8 +76,8 @@ final class UnknownProperties {
 	 */
 	static void check(Environment environment) {
 		// Many starters must be enabled with such a property, so users set it by habit.
-		String enabled = Binder.get(environment).bind(ENABLED.toString(), String.class).orElse("true");
-		if (!"true".equalsIgnoreCase(enabled)) {
+		String enabled = Binder.get(environment).bind(ENABLED.toString(), String.class).orElseGet(() -> "true");
+		if (!TRUE.contains(enabled.strip().toLowerCase(Locale.ROOT))) {
 			throw new RedlockConfigurationException(
 					"redlock.enabled = " + enabled
 							+ " is not supported, because locked methods must never run without a lock.",

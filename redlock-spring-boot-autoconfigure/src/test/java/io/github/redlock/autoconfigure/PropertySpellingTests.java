@@ -54,6 +54,12 @@ class PropertySpellingTests {
 			.hasStackTraceContaining("maybe"));
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "ON", "yes", "1", "true " })
+	void enablingLibraryHasNoEffect(String value) {
+		runner("redlock.enabled", value).run((context) -> assertThat(context).hasNotFailed());
+	}
+
 	@Test
 	void noConditionComparesPropertyAsText() {
 		noClasses().should()
