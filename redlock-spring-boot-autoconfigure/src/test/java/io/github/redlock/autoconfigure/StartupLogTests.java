@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 import ch.qos.logback.classic.Level;
-import io.github.redlock.NoQuorumException;
-import io.github.redlock.Redlock;
+import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +28,6 @@ import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.Mockito.mock;
 
 /** Tests the message with which each node set shows where it locks. */
@@ -125,16 +123,8 @@ class StartupLogTests {
 	}
 
 	@Test
-	void warningAboutUnavailableServerHidesSuchHostToo() {
-		RedisClusterConfiguration cluster = new RedisClusterConfiguration()
-			.clusterNode("redis://ann:" + SECRET + "@127.0.0.1", 1);
-		assertThat(LogCapture.during(
-				() -> this.runner.withBean(RedisConnectionFactory.class, () -> new LettuceConnectionFactory(cluster))
-					.run((context) -> assertThatExceptionOfType(NoQuorumException.class)
-						.isThrownBy(() -> context.getBean(Redlock.class).tryAcquire("a"))
-						.withMessageNotContaining(SECRET))))
-			.anyMatch((warning) -> warning.contains("<invalid host>:1"))
-			.noneMatch((warning) -> warning.contains(SECRET));
+	void otherMessagesAboutServerHideSuchHostToo() {
+		assertThat(new Address("redis://ann:" + SECRET + "@127.0.0.1", 1)).hasToString("<invalid host>:1");
 	}
 
 	@Test

@@ -43,7 +43,7 @@ final class NodeLocation {
 						lettuce.getDatabase());
 				// No public method tells that topology from a standalone server.
 				return location.startsWith("localhost:6379 ")
-						? location + ", which is also reported for any static master/replica setup" : location;
+						? location.replace(")", "; also reported for any static master/replica setup)") : location;
 			}
 			if (factory instanceof JedisConnectionFactory jedis) {
 				return of(jedis.getSentinelConfiguration(), jedis.getClusterConfiguration(), null, jedis.getHostName(),
