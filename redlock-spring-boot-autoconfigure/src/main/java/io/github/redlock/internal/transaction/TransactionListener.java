@@ -17,6 +17,7 @@ import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ThreadScopes;
 import io.github.redlock.internal.transaction.fencing.FencingTableName;
 import io.github.redlock.internal.transaction.fencing.ManagedDatabase;
+import io.github.redlock.internal.transaction.fencing.Rollbacks;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.ConcurrencyFailureException;
@@ -143,9 +144,13 @@ final class TransactionListener implements TransactionExecutionListener {
 
 	@Override
 	public void beforeCommit(TransactionExecution transaction) {
-		if (!transaction.isNewTransaction()) {
-			return;
+		if (transaction.isNewTransaction()) {
+			// The flush runs entity listeners, which can throw any exception.
+			Rollbacks.onFailureOf(() -> flushAndCheck(transaction));
 		}
+	}
+
+	private void flushAndCheck(TransactionExecution transaction) {
 		GuardedTransaction guarded = isSynchronized(transaction) ? GuardedTransaction.find() : null;
 		if (guarded == null) {
 			List<LockScope> scopes = ThreadScopes.get().stack().scopes();
