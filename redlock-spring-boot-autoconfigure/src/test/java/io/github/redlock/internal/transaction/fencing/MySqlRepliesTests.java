@@ -22,6 +22,7 @@ import javax.sql.DataSource;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.core.concurrent.TimeSource;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
@@ -45,6 +46,7 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
 import static org.mockito.BDDMockito.willAnswer;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
 
 /**
  * Tests {@link FencingTable} with the update counts and errors of MySQL that H2 does not
@@ -158,6 +160,14 @@ class MySqlRepliesTests {
 		});
 		assertThat(timeouts).containsExactly((expected != null) ? expected : otherTimeout);
 		assertThat(this.queryTimeout).isEqualTo(otherTimeout);
+	}
+
+	@Test
+	void cleanupLeavesIsolationLevelOfSessionAlone() throws SQLException {
+		new FencingTableCleanup(open(), Duration.ofDays(1), mock(TimeSource.class)).start();
+		Connection connection = this.dataSource.getConnection();
+		then(connection.createStatement()).should().execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
+		then(connection).should(never()).setTransactionIsolation(anyInt());
 	}
 
 	@Test
