@@ -58,8 +58,8 @@ class FencingRowWaitIT {
 		}
 
 		@ParameterizedTest
-		@CsvSource({ "false, PT1M, -1", "true, PT3S, 100", "true, PT1M, 1" })
-		void waitForRowEndsWithLockOrTransaction(boolean renewed, Duration maxHold, int transactionTimeout)
+		@CsvSource({ "false, PT1M, -1", "true, PT3S, 100", "true, PT1M, 1", "true, P1D, -1" })
+		void waitForRowEndsWithTtlOrLockOrTransaction(boolean renewed, Duration maxHold, int transactionTimeout)
 				throws SQLException {
 			LockOptions options = WAIT.toBuilder()
 				.ttl(Duration.ofSeconds(3))
@@ -103,12 +103,11 @@ class FencingRowWaitIT {
 		}
 
 		@Test
-		void renewedLockWaitsForRowBeyondItsTtl() throws SQLException {
-			LockOptions options = WAIT.toBuilder().ttl(Duration.ofSeconds(2)).maxHold(Duration.ofMinutes(1)).build();
+		void successorContinuesIfFormerHolderEndsWithinTtl() throws SQLException {
 			try (Connection former = lockRowOfItem()) {
 				CompletableFuture<Void> sale = inBackground(
-						() -> this.redlock.run("item", options, (lock) -> stock().transaction(stock()::sell)));
-				assertThat(sale).failsWithin(Duration.ofSeconds(5)).withThrowableOfType(TimeoutException.class);
+						() -> this.redlock.run("item", (lock) -> stock().transaction(stock()::sell)));
+				assertThat(sale).failsWithin(Duration.ofSeconds(2)).withThrowableOfType(TimeoutException.class);
 				former.rollback();
 				assertThat(sale).succeedsWithin(TIMEOUT);
 			}

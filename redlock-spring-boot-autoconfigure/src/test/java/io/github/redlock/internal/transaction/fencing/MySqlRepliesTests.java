@@ -132,13 +132,14 @@ class MySqlRepliesTests {
 			false, false,     , 20,  8
 			false, false,     ,  3,  3
 			false, false, PT5S,  0,  3
-			false, true,  PT1M,  0, 58
-			false, true,      ,  0,
-			true,  false, PT1M,  0, 58
-			true,  false,     ,  0,
+			false, true,  PT1M,  0, 10
+			false, true,      ,  0, 10
+			true,  false, PT9S,  0,  7
+			true,  false, PT1M,  0, 10
+			true,  false,     ,  0, 10
 			""")
-	void waitsForRowUntilLockMustEnd(boolean renewed, boolean kept, Duration maxHold, int otherTimeout,
-			Integer expected) throws SQLException {
+	void waitsForRowForOneTtlOrUntilLockMustEnd(boolean renewed, boolean kept, Duration maxHold, int otherTimeout,
+			int expected) throws SQLException {
 		FakeCluster cluster = new FakeCluster(1);
 		LockOptions.Builder options = LockOptions.builder().ttl(Duration.ofSeconds(10)).autoExtend(renewed);
 		Optional.ofNullable(maxHold).ifPresent(options::maxHold);
@@ -155,10 +156,10 @@ class MySqlRepliesTests {
 		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource)).executeWithoutResult((status) -> {
 			TransactionFence fence = new TransactionFence(new ManagedDatabase(this.dataSource, () -> table), null);
 			assertThatExceptionOfType(QueryTimeoutException.class).isThrownBy(() -> fence.fenceHandle(lock))
-				.matches((ex) -> ex.getMessage().contains("former holder") == (expected != null));
+				.withMessageContaining("former holder");
 			fence.completed();
 		});
-		assertThat(timeouts).containsExactly((expected != null) ? expected : otherTimeout);
+		assertThat(timeouts).containsExactly(expected);
 		assertThat(this.queryTimeout).isEqualTo(otherTimeout);
 	}
 
