@@ -27,9 +27,9 @@ import java.util.concurrent.locks.Lock;
  * dies. If it is known to be lost, {@code unlock()} throws a {@link LockLostException}.
  * Instances are thread-safe.
  * <p>
- * With the fencing table, do not leave a fenced lock locked when a {@code REQUIRES_NEW}
- * or {@code NOT_SUPPORTED} method returns to a read-write transaction that does not hold
- * it. That transaction cannot be fenced, so its commit throws an
+ * Do not leave a fenced lock without a lease time locked when a {@code REQUIRES_NEW} or
+ * {@code NOT_SUPPORTED} method returns to a read-write transaction that does not hold it.
+ * That transaction cannot be fenced, so its commit throws an
  * {@link IllegalStateException}. The lock must still be unlocked.
  * <p>
  * Applications do not implement this interface, and a minor release can add methods to
@@ -43,9 +43,9 @@ public interface DistributedReentrantLock extends Lock {
 	/**
 	 * Acquire the lock like {@link #lock()}, but for a fixed lease. A reentrant call
 	 * keeps the lease of the outermost call. A TTL under {@code redlock.locks} replaces
-	 * the lease. Unlock the lock even if its lease has ended. Until then, if the lock
-	 * uses the fencing table, read-write transactions and reentry on its thread throw a
-	 * {@link LockLostException}.
+	 * the lease. Unlock the lock even if its lease has ended. Until then, if the lock is
+	 * fenced and {@code redlock.fencing.jdbc.enabled} is {@code true}, read-write
+	 * transactions and reentry on its thread throw a {@link LockLostException}.
 	 * <p>
 	 * If the lock is unlocked in time but its transaction still keeps it, the lock is
 	 * renewed until that transaction completes or {@link LockOptions.Builder#maxHold
@@ -77,9 +77,10 @@ public interface DistributedReentrantLock extends Lock {
 
 	/**
 	 * Return how many times the current thread must still {@linkplain #unlock() unlock}
-	 * this lock. A lost hold counts too, except for an ended lease that does not use the
-	 * fencing table. Callbacks and annotated methods do not count. This method does not
-	 * contact Redis. A positive count therefore does not show that the lock is valid.
+	 * this lock. A lost hold counts too, except for an ended lease, unless that is fenced
+	 * and {@code redlock.fencing.jdbc.enabled} is {@code true}. Callbacks and annotated
+	 * methods do not count. This method does not contact Redis. A positive count
+	 * therefore does not show that the lock is valid.
 	 * @return the number of holds, or zero
 	 */
 	int getHoldCount();

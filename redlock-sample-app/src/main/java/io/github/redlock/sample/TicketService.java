@@ -12,9 +12,8 @@ import org.springframework.transaction.annotation.Transactional;
 
 /**
  * Sells tickets using a read-modify-write sequence. The lock serializes purchases for
- * each show across all instances. The fencing table, which is enabled in
- * {@code application.yml}, rejects the transaction of a former holder. The transaction
- * commits before the lock is released.
+ * each show across all instances. The fencing table rejects the transaction of a former
+ * holder. The transaction commits before the lock is released.
  */
 @Service
 class TicketService {

@@ -38,8 +38,8 @@ public enum LockFailurePolicy {
 	 * other advice. Use this policy only if the lock merely avoids duplicate work,
 	 * because the method can then run concurrently. {@link io.github.redlock.CurrentLock}
 	 * does not return the lock, and the call is counted in the {@code redlock.proceeded}
-	 * metric. If the fencing table is enabled, an exclusive lock with this policy must
-	 * set {@link DistributedLock#fenced() fenced} to {@code false}.
+	 * metric. If {@code redlock.fencing.jdbc.enabled} is {@code true}, an exclusive lock
+	 * with this policy must set {@link DistributedLock#fenced() fenced} to {@code false}.
 	 */
 	PROCEED
 

@@ -137,7 +137,7 @@ public @interface ScheduledLock {
 	LockLossPolicy onLost() default LockLossPolicy.FAIL;
 
 	/**
-	 * Whether the transactions of the task use the fencing table, if it is enabled.
+	 * Whether the transactions of the task use the fencing table.
 	 * @return {@code true} by default
 	 */
 	@AliasFor(annotation = DistributedLock.class)

@@ -44,8 +44,6 @@ final class BuildTimeSettings implements BeanFactoryPostProcessor, EnvironmentAw
 		Map<String, String> settings = new TreeMap<>();
 		settings.put("redlock.mode", binder.bind("redlock.mode", Mode.class).orElseGet(() -> Mode.REDIS).name());
 		settings.put("redlock.sets", new TreeSet<>(RedlockProperties.currentSets(binder).keySet()).toString());
-		settings.put(TransactionConfiguration.FENCING_TABLE,
-				String.valueOf(TransactionConfiguration.usesFencingTable(environment)));
 		settings.put(TransactionConfiguration.DETECT_STALE_READS,
 				String.valueOf(TransactionConfiguration.detectsStaleReads(environment)));
 		settings.put(RedlockEndpointAutoConfiguration.ACCESS,

@@ -324,21 +324,22 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 		 * Properties of the fencing table.
 		 *
 		 * @param enabled Whether to fence JDBC and JPA transactions with the fencing
-		 * table. Requires the fencing table in the database of the (primary) JDBC or JPA
-		 * transaction manager.
+		 * table of their data source. If unset, each supported database is fenced. If
+		 * true, the application also fails where fencing is impossible.
 		 * @param tableName Name of the fencing table, as "name" or "schema.name" with
 		 * unquoted identifiers. Must be the same on all instances, so stop all of them to
 		 * change it.
-		 * @param initializeSchema When to create the table at startup.
+		 * @param initializeSchema When to create a missing table. If unset, it is created
+		 * unless it would be the first table of its schema or part of a publication.
 		 * @param retention Time after which the row of a resource that has not been
 		 * locked again is deleted. This is the longest pause of a holder that fencing
 		 * covers. Must have a unit, and be at least one minute.
 		 * @param routedBeforeTransaction Whether the application chooses the database or
 		 * schema of a locked transaction before that transaction begins. Must be
-		 * confirmed if the data source connects lazily and may route its connections.
+		 * confirmed if the data source may route its connections.
 		 */
-		public record Jdbc(@DefaultValue("false") boolean enabled, @DefaultValue("redlock_fence") String tableName,
-				@DefaultValue("embedded") InitializeSchema initializeSchema, @DefaultValue("1d") Duration retention,
+		public record Jdbc(@Nullable Boolean enabled, @DefaultValue("redlock_fence") String tableName,
+				@Nullable InitializeSchema initializeSchema, @DefaultValue("1d") Duration retention,
 				@DefaultValue("false") boolean routedBeforeTransaction) {
 		}
 

@@ -12,6 +12,8 @@ import javax.net.ssl.SSLParameters;
 import io.github.redlock.RedlockStatus;
 import io.github.redlock.actuate.RedlockHealth;
 import io.github.redlock.internal.redis.driver.NodeDriver;
+import io.github.redlock.internal.transaction.fencing.FencingTables;
+import io.github.redlock.internal.transaction.fencing.Routing;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
@@ -45,14 +47,16 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 			"org.postgresql.PGConnection",
 			"org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection",
 			"org.springframework.integration.support.locks.DistributedLock", RedisConnectionFactory.class.getName(),
-			RedlockBoot3HealthAutoConfiguration.CONNECTION_DETAILS, FeignEncoderFailureAnalyzer.PAGEABLE);
+			RedlockBoot3HealthAutoConfiguration.CONNECTION_DETAILS, FeignEncoderFailureAnalyzer.PAGEABLE,
+			UnprotectedStacks.ECLIPSE_LINK);
 
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		hints.resources().registerPattern("io/github/redlock/internal/redis/script/*.lua");
 		hints.resources().registerPattern("io/github/redlock/jdbc/*.sql");
 		for (List<String> names : List.of(DETECTED_CLASSES, JedisFactoryBackOff.CAUSES,
-				JedisFactoryBackOff.JSON_LIBRARIES, FeignEncoderFailureAnalyzer.WEB_PROPERTIES)) {
+				JedisFactoryBackOff.JSON_LIBRARIES, FeignEncoderFailureAnalyzer.WEB_PROPERTIES,
+				Routing.DETECTED_CLASSES, FencingTables.SEATA)) {
 			names.forEach((name) -> hints.reflection().registerTypeIfPresent(classLoader, name));
 		}
 		registerProperties(hints.reflection());

@@ -18,11 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Warns at startup about database libraries that can lose updates under a lock. */
@@ -30,9 +32,26 @@ final class UnprotectedStacks {
 
 	static final String DS_TRANSACTIONAL = "com.baomidou.dynamic.datasource.annotation.DSTransactional";
 
+	static final String ECLIPSE_LINK = "org.eclipse.persistence.jpa.PersistenceProvider";
+
 	private static final Logger logger = LoggerFactory.getLogger(UnprotectedStacks.class);
 
 	private UnprotectedStacks() {
+	}
+
+	/** Warn about the caches of JPA that the fencing table cannot protect. */
+	static void checkCaches(ListableBeanFactory beanFactory) {
+		if (beanFactory.containsBean("openEntityManagerInViewInterceptor")) {
+			logger
+				.warn("The fencing table and spring.jpa.open-in-view are both enabled. A locked method reuses the entities"
+						+ " that its request has already loaded, and the fencing table cannot protect those. Set"
+						+ " spring.jpa.open-in-view=false and load each entity under the lock. Alternatively, add @Version,"
+						+ " with which conflicting calls fail and this warning remains");
+		}
+		if (Stream.of(ECLIPSE_LINK, "org.springframework.orm.jpa.JpaTransactionManager")
+			.allMatch((name) -> ClassUtils.isPresent(name, UnprotectedStacks.class.getClassLoader()))) {
+			EclipseLink.checkSharedCaches(beanFactory);
+		}
 	}
 
 	/**
@@ -65,12 +84,19 @@ final class UnprotectedStacks {
 	}
 
 	/** Loaded only if JPA is on the classpath. */
-	static final class EclipseLink {
+	private static final class EclipseLink {
 
 		private EclipseLink() {
 		}
 
-		static void checkSharedCache(EntityManagerFactory factory) {
+		static void checkSharedCaches(ListableBeanFactory beanFactory) {
+			beanFactory.getBeanProvider(EntityManagerFactory.class)
+				.stream()
+				.distinct()
+				.forEach(EclipseLink::checkSharedCache);
+		}
+
+		private static void checkSharedCache(EntityManagerFactory factory) {
 			if (factory instanceof EntityManagerFactoryInfo info && info.getPersistenceProvider() != null
 					&& info.getPersistenceProvider().getClass().getName().startsWith("org.eclipse.persistence.")
 					&& sharesEntities(factory, info.getPersistenceUnitInfo())) {

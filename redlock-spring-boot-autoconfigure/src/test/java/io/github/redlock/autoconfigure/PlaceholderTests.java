@@ -114,7 +114,7 @@ class PlaceholderTests {
 			return Map.of("redlock.nodes[0].url", "redis://" + ADDRESS, "redlock.nodes[0].name", "other",
 					"redlock.credentials.other.password", "secret");
 		}
-		return property.contains(".fencing.") ? Map.of("redlock.fencing.jdbc.enabled", "true") : Map.of();
+		return Map.of();
 	}
 
 	static Stream<String> textProperties() {

@@ -11,6 +11,7 @@ import java.util.Map;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.github.redlock.Redlock;
+import io.github.redlock.internal.transaction.fencing.FencingMode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,20 +23,27 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.mock.env.MockEnvironment;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests that a property that selects beans means the same in each spelling. */
+/** Tests that a property that selects beans or a mode means the same in each spelling. */
 class PropertySpellingTests {
 
 	@ParameterizedTest
 	@CsvSource(ignoreLeadingAndTrailingWhitespace = false,
 			value = { "1,true", "yes,true", "ON,true", "true ,true", "0,false", "off,false", "false ,false" })
-	void booleanSelectsBeansOfItsUsualSpelling(String value, boolean meaning) {
-		assertSameBeans(TransactionConfiguration.FENCING_TABLE, value, String.valueOf(meaning),
-				String.valueOf(!meaning));
+	void booleanSelectsFencingModeOfItsUsualSpelling(String value, boolean meaning) {
+		assertThat(FencingSettings.mode(new MockEnvironment().withProperty(FencingSettings.ENABLED, value)))
+			.isEqualTo(meaning ? FencingMode.REQUIRED : FencingMode.DISABLED);
+	}
+
+	@Test
+	void emptyValueSelectsAutomaticFencing() {
+		assertThat(FencingSettings.mode(new MockEnvironment().withProperty(FencingSettings.ENABLED, "")))
+			.isEqualTo(FencingMode.AUTOMATIC);
 	}
 
 	@ParameterizedTest
@@ -47,7 +55,7 @@ class PropertySpellingTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { TransactionConfiguration.FENCING_TABLE, TransactionConfiguration.DETECT_STALE_READS })
+	@ValueSource(strings = { FencingSettings.ENABLED, TransactionConfiguration.DETECT_STALE_READS })
 	void otherValueFailsStartup(String property) {
 		runner(property, "maybe").run((context) -> assertThat(context).getFailure()
 			.hasStackTraceContaining(property)

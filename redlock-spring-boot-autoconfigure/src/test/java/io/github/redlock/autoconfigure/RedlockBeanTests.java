@@ -115,7 +115,7 @@ class RedlockBeanTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "redlock.mode=in-memory", "redlock.sets.other.key-prefix=x",
-			"redlock.fencing.jdbc.enabled=true", "redlock.transactions.detect-stale-reads=false" })
+			"redlock.transactions.detect-stale-reads=false" })
 	void settingThatSelectsBeansCannotChangeAfterAotProcessing(String setting) {
 		MockEnvironment build = new MockEnvironment().withProperty(setting.split("=")[0], setting.split("=")[1]);
 		Consumer<MockEnvironment> start = (runtime) -> {

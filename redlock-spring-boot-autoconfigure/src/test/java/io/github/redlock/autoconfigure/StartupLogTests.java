@@ -68,7 +68,7 @@ class StartupLogTests {
 		assertThat(log(this.runner.withBean(RedlockBuilderCustomizer.class,
 				() -> (set, builder) -> builder.keyPrefix("custom:").node("redis://127.0.0.1:1/2"))))
 			.containsExactly("The node set 'redlock' locks on [127.0.0.1:1 (database 2)] with the key prefix 'custom:',"
-					+ " and the fencing table is disabled");
+					+ " and the fencing table is automatic (redlock_fence)");
 	}
 
 	@Test
@@ -87,7 +87,7 @@ class StartupLogTests {
 					"spring.data.redis.url=redis://ann:" + SECRET + "@127.0.0.1:1/13")))
 			.containsExactly(
 					"The node set 'redlock' locks on [127.0.0.1:1 (database 13)] with the key prefix 'redlock:', and the"
-							+ " fencing table is disabled. redlock.nodes is empty, so the only node is the application's Redis connection");
+							+ " fencing table is automatic (redlock_fence). redlock.nodes is empty, so the only node is the application's Redis connection");
 	}
 
 	@Test

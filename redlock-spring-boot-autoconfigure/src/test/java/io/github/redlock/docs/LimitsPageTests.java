@@ -45,7 +45,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /** Runs the wrong and the right code of the common cases on the limits page. */
 @SpringJUnitConfig
 @AutoConfigureRedlock
-@TestPropertySource(properties = { "redlock.fencing.jdbc.enabled=true", "redlock.locks.account.wait-time=0" })
+@TestPropertySource(properties = "redlock.locks.account.wait-time=0")
 class LimitsPageTests {
 
 	private static final String PROTECTED = "[account:42] in a transaction";

@@ -20,7 +20,6 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
-import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 
@@ -29,7 +28,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Runs the controller of the tutorial against an H2 database. */
 @SpringJUnitConfig
 @AutoConfigureRedlock
-@TestPropertySource(properties = "redlock.fencing.jdbc.enabled=true")
 class ProductionTutorialTests {
 
 	@Test

@@ -183,7 +183,8 @@ public final class DatabaseServer implements AutoCloseable {
 	}
 
 	private static Path createUser(Path directory) {
-		return write(directory, "init.sql", "CREATE USER %1$s;\nGRANT ALL ON *.* TO %1$s;\n".formatted(USER));
+		return write(directory, "init.sql",
+				"CREATE USER %1$s;\nGRANT ALL ON *.* TO %1$s WITH GRANT OPTION;\n".formatted(USER));
 	}
 
 	private static Path write(Path directory, String name, String content) {

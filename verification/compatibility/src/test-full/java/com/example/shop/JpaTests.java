@@ -43,7 +43,7 @@ class JpaTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
-		.withPropertyValues("redlock.mode=in-memory", "redlock.fencing.jdbc.enabled=true")
+		.withPropertyValues("redlock.mode=in-memory")
 		.withBean("entityManagerFactory", LocalContainerEntityManagerFactoryBean.class, this::entityManagerFactory)
 		.withBean(JpaTransactionManager.class, () -> new JpaTransactionManager());
 

@@ -46,7 +46,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests a Redisson service with its own aspect, after a migration by the guides. */
-@SpringBootTest(classes = MigrationTests.Application.class, properties = "redlock.fencing.jdbc.enabled=true")
+@SpringBootTest(classes = MigrationTests.Application.class)
 @AutoConfigureRedlock
 class MigrationTests {
 

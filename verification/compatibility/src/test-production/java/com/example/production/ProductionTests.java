@@ -79,7 +79,7 @@ class ProductionTests {
 		return new SpringApplicationBuilder(ProductionApplication.class).properties(nodes)
 			.properties("lock-early=" + lockEarly, "spring.data.redis.port=" + redis.port(), "server.port=0",
 					"spring.security.user.password=secret", "spring.jpa.open-in-view=false",
-					"redlock.fencing.jdbc.enabled=true", "management.endpoints.web.exposure.include=*",
+					"management.endpoints.web.exposure.include=*",
 					"management.tracing.sampling.probability=1")
 			.registerShutdownHook(false)
 			.run();

@@ -8,19 +8,19 @@ package io.github.redlock.internal.transaction;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ThreadScopes;
-import io.github.redlock.internal.transaction.fencing.FencingTableName;
 import io.github.redlock.internal.transaction.fencing.ManagedDatabase;
 import io.github.redlock.internal.transaction.fencing.Rollbacks;
+import io.github.redlock.internal.transaction.fencing.TransactionFence;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.QueryTimeoutException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
@@ -75,13 +75,20 @@ final class TransactionListener implements TransactionExecutionListener {
 		return !(manager instanceof AbstractPlatformTransactionManager) || manager.equals(this.owner);
 	}
 
-	/** Return the fencing table that a transaction would use if it began now, if any. */
-	Optional<FencingTableName> fencingTableName() {
+	/** Return the database in which a transaction would be fenced if it began now. */
+	@Nullable ManagedDatabase database() {
 		boolean neverSynchronized = this.owner instanceof AbstractPlatformTransactionManager base
 				&& base.getTransactionSynchronization() == AbstractPlatformTransactionManager.SYNCHRONIZATION_NEVER;
-		ManagedDatabase database = this.manager.obtain().database();
-		return (neverSynchronized || ManagedDatabase.hidesConnection(this.owner) || database == null) ? Optional.empty()
-				: database.fencingTableName();
+		return neverSynchronized ? null : this.manager.obtain().database();
+	}
+
+	@Override
+	public void beforeBegin(TransactionExecution transaction) {
+		ManagedDatabase database = isSynchronized(transaction) ? this.manager.obtain().database() : null;
+		if (database != null && !database.isSettled() && !transaction.isReadOnly()
+				&& !GuardedTransaction.isExempt(transaction.getTransactionName())) {
+			TransactionFence.prepare(database, ThreadScopes.get().stack().scopes());
+		}
 	}
 
 	@Override
@@ -93,17 +100,18 @@ final class TransactionListener implements TransactionExecutionListener {
 				guarded.flushBeforeCompletion(() -> flushJta(status));
 			}
 			RuntimeException failure = guarded.fencingFailure();
-			if (failure instanceof QueryTimeoutException || failure instanceof ConcurrencyFailureException) {
+			if (failure instanceof QueryTimeoutException || failure instanceof ConcurrencyFailureException
+					|| failure instanceof DataAccessResourceFailureException) {
 				abort((DefaultTransactionStatus) transaction, failure);
 			}
 		}
 	}
 
 	/**
-	 * Roll back a transaction whose wait for a fencing row has ended in a timeout or a
-	 * conflict, and throw that exception. Otherwise, the callback of a
-	 * {@code TransactionTemplate} would still run. It could then block on other rows that
-	 * the former holder has locked, or fail with "current transaction is aborted" on
+	 * Roll back a transaction that has not got its fencing row, because of a timeout, a
+	 * conflict or an unusable table, and throw that exception. Otherwise, the callback of
+	 * a {@code TransactionTemplate} would still run. It could then block on other rows
+	 * that the former holder has locked, or fail with "current transaction is aborted" on
 	 * PostgreSQL.
 	 * <p>
 	 * The rollback is explicit, because Spring does not roll back if a listener's

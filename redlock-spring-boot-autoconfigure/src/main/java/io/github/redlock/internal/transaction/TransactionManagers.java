@@ -10,36 +10,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.github.redlock.RedlockConfigurationException;
-import io.github.redlock.internal.transaction.fencing.FencingTableName;
+import io.github.redlock.internal.transaction.fencing.ManagedDatabase;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.BeanFactoryUtils;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecutionListener;
-import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionOperations;
@@ -66,8 +57,6 @@ import org.springframework.util.ReflectionUtils;
  * is thread-safe, because Spring can create beans in the background.
  */
 final class TransactionManagers {
-
-	private static final Logger logger = LoggerFactory.getLogger(TransactionManagers.class);
 
 	private final BiFunction<PlatformTransactionManager, String, TransactionListener> listeners;
 
@@ -214,60 +203,27 @@ final class TransactionManagers {
 
 	/**
 	 * Complete the search once all singletons exist.
-	 * @param fencing whether to log the fenced managers, and to fail if there is none
+	 * @return for each manager that was found, its name and a supplier of the database in
+	 * which it can be fenced. The listeners supply it, because they decide at runtime,
+	 * and the beans can be wrappers
 	 */
-	void completeStartup(ConfigurableListableBeanFactory beanFactory, boolean fencing) {
+	Map<String, Supplier<@Nullable ManagedDatabase>> completeStartup(ConfigurableListableBeanFactory beanFactory) {
 		findInSingletons(beanFactory);
 		this.started = true;
 		Stream.concat(this.beans.values().stream(), this.used.values().stream())
 			.filter((found) -> !found.listener.positioned || !found.hasListener())
 			.forEach(Found::moveListenerToEnd);
-		if (fencing) {
-			reportFencing(beanFactory);
-		}
-		this.beans.clear();
-		this.used.clear();
-	}
-
-	/**
-	 * Ask the listeners, because they decide at runtime, and the beans can be wrappers.
-	 */
-	private void reportFencing(ListableBeanFactory beanFactory) {
 		Map<String, Found> managers = new TreeMap<>(this.beans);
 		this.used.forEach((name, found) -> {
 			if (managers.values().stream().noneMatch(found::hasSameManager)) {
 				managers.put(describeManagerOf(name), found);
 			}
 		});
-		List<String> fenced = managers.entrySet()
-			.stream()
-			.filter((entry) -> entry.getValue().fencingTableName().isPresent())
-			.map(Map.Entry::getKey)
-			.toList();
-		Set<String> others = new TreeSet<>(managers.keySet());
-		for (String name : BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beanFactory, TransactionManager.class,
-				true, false)) {
-			others.add(withoutScope(name));
-		}
-		fenced.forEach(others::remove);
-		if (fenced.isEmpty()) {
-			throw new RedlockConfigurationException(
-					"The fencing table is enabled, but none of the transaction managers " + others + " can use it.",
-					"Declare Spring's JDBC or JPA transaction manager as a bean, also if you decorate it, and do not set"
-							+ " SYNCHRONIZATION_NEVER. Give a custom entity manager factory a JpaVendorAdapter."
-							+ " If several application contexts share that manager, set"
-							+ " redlock.fencing.jdbc.enabled=true in all of them, including the parent.");
-		}
-		// A manager that several contexts share uses the table of the first one.
-		String tables = managers.values()
-			.stream()
-			.flatMap((found) -> found.fencingTableName().stream())
-			.map(FencingTableName::value)
-			.distinct()
-			.collect(Collectors.joining(" or "));
-		logger.info("Under exclusive locks, the transactions of {} are fenced in the table {}{}", fenced, tables,
-				others.isEmpty() ? "" : ". The transaction managers " + others + " cannot use that table, or were not"
-						+ " checked because they are lazy, scoped or decorators");
+		this.beans.clear();
+		this.used.clear();
+		Map<String, Supplier<@Nullable ManagedDatabase>> databases = new TreeMap<>();
+		managers.forEach((name, found) -> databases.put(name, found::database));
+		return databases;
 	}
 
 	/** A manager with its listener. */
@@ -283,8 +239,8 @@ final class TransactionManagers {
 				.anyMatch(TransactionListener.class::isInstance);
 		}
 
-		Optional<FencingTableName> fencingTableName() {
-			return hasListener() ? this.listener.fencingTableName() : Optional.empty();
+		@Nullable ManagedDatabase database() {
+			return hasListener() ? this.listener.database() : null;
 		}
 
 		void appendListener() {

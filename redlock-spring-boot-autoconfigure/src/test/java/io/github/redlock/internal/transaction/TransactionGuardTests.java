@@ -93,7 +93,9 @@ class TransactionGuardTests {
 
 	private final Redlock redlock = this.cluster.client();
 
+	/** The fencing table would make a loss after the commit harmless, and so hide it. */
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withPropertyValues("redlock.fencing.jdbc.enabled=false")
 		.withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class,
 				PropertyPlaceholderAutoConfiguration.class))
 		.withBean(Redlock.class, () -> this.redlock);

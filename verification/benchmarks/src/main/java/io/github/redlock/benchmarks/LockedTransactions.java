@@ -90,9 +90,8 @@ final class LockedTransactions implements AutoCloseable {
 		jdbc.execute("CREATE TABLE account (id INT PRIMARY KEY, balance INT NOT NULL)");
 		jdbc.execute("INSERT INTO account VALUES "
 				+ IntStream.range(0, ROWS).mapToObj((id) -> "(" + id + ", 0)").collect(Collectors.joining(",")));
-		Accounts fenced = start(withLibrary().properties("redlock.fencing.jdbc.enabled=true",
-				"redlock.fencing.jdbc.initialize-schema=always"));
-		Accounts unfenced = start(withLibrary());
+		Accounts fenced = start(withLibrary());
+		Accounts unfenced = start(withLibrary().properties("redlock.fencing.jdbc.enabled=false"));
 		Accounts plain = start(new SpringApplicationBuilder());
 		fenced.depositLocked(0);
 		this.deposits.incrementAndGet();

@@ -76,8 +76,10 @@ final class ChaosRun implements AutoCloseable {
 		this.directory = directory;
 		this.random = new Random(seed);
 		this.properties = new ArrayList<>(List.of(database.properties()));
-		this.properties.addAll(List.of("spring.datasource.hikari.maximum-pool-size=3",
-				"redlock.fencing.jdbc.enabled=" + fenced, "redlock.fencing.jdbc.initialize-schema=always"));
+		this.properties.add("spring.datasource.hikari.maximum-pool-size=3");
+		if (!fenced) {
+			this.properties.add("redlock.fencing.jdbc.enabled=false");
+		}
 	}
 
 	/** Inject faults that the lock must tolerate, and return the history. */

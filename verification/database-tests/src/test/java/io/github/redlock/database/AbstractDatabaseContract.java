@@ -18,6 +18,8 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+import io.github.redlock.internal.transaction.fencing.FencingTable;
+import io.github.redlock.internal.transaction.fencing.FencingTables;
 import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.RedisServers;
 import org.junit.jupiter.api.AfterAll;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -112,6 +115,11 @@ abstract class AbstractDatabaseContract implements OnDatabase {
 	@AfterEach
 	void noLockRemains() {
 		await().untilAsserted(() -> assertThat(this.redlock.status().held()).isEmpty());
+	}
+
+	/** Return the table of an application's default transaction manager. */
+	static FencingTable fencingTable(ConfigurableApplicationContext context) {
+		return context.getBean(FencingTables.class).open(context.getBean(PlatformTransactionManager.class));
 	}
 
 	/** Create a second client, as another instance of the application has. */

@@ -15,8 +15,6 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -71,11 +69,6 @@ abstract class AbstractFencingContract extends AbstractDatabaseContract {
 	@EnableAutoConfiguration
 	@Import(Stock.class)
 	static class Application {
-
-		@Bean(defaultCandidate = false)
-		PlatformTransactionManager archive() {
-			return new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
-		}
 
 		@Bean(defaultCandidate = false)
 		PlatformTransactionManager messaging() {

@@ -6,7 +6,6 @@
 package io.github.redlock.database;
 
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
@@ -21,12 +20,10 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.internal.transaction.fencing.FencingTable;
 import io.github.redlock.internal.transaction.fencing.FencingTableCleanup;
 import io.github.redlock.support.LogCapture;
 import org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +34,7 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceInitializationAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -59,7 +57,7 @@ import static org.mockito.Mockito.mockConstruction;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
 
-/** Tests the startup checks of the fencing table. */
+/** Tests the settings of the fencing table, and the startup if it is required. */
 class FencingTableStartupIT {
 
 	private final ApplicationContextRunner withoutDatabase = new ApplicationContextRunner()
@@ -81,18 +79,14 @@ class FencingTableStartupIT {
 		});
 	}
 
-	@Test
-	void createsTableInEmbeddedDatabaseByDefault() {
-		this.runner.run((context) -> assertThat(
-				new JdbcTemplate(context.getBean(DataSource.class)).queryForList("SELECT * FROM redlock_fence"))
-			.isEmpty());
+	private static void assertOpen(ApplicationContext context) {
+		assertThat(new JdbcTemplate(context.getBean(DataSourceTransactionManager.class).getDataSource())
+			.queryForList("SELECT * FROM redlock_fence")).isEmpty();
 	}
 
 	@Test
-	void doesNotCreateTableInOtherDatabaseByDefault(@TempDir Path directory) {
-		assertFails(this.runner.withPropertyValues("spring.datasource.url=jdbc:h2:" + directory.resolve("shop")),
-				"redlock_fence is missing", "classpath:io/github/redlock/jdbc/schema-h2.sql",
-				"initialize-schema=always", "redlock.fencing.jdbc.table-name");
+	void createsTableInEmbeddedDatabaseByDefault() {
+		this.runner.run(FencingTableStartupIT::assertOpen);
 	}
 
 	@ParameterizedTest
@@ -105,7 +99,7 @@ class FencingTableStartupIT {
 				.run("a", (lock) -> runTwoTransactions(context.getBean(PlatformTransactionManager.class)));
 			assertThat(new JdbcTemplate(context.getBean(DataSource.class)).queryForList("SELECT * FROM " + name))
 				.hasSize(1);
-		}))).anyMatch((line) -> line.endsWith("are fenced in the table " + name));
+		}))).anyMatch((line) -> line.matches(".*are fenced in the table (PUBLIC\\.)?" + name));
 	}
 
 	@ParameterizedTest
@@ -124,18 +118,20 @@ class FencingTableStartupIT {
 		ApplicationContextRunner never = this.runner.withPropertyValues("redlock.fencing.jdbc.initialize-schema=never");
 		assertFails(never, "redlock_fence is missing");
 		never.withPropertyValues("spring.sql.init.schema-locations=classpath:io/github/redlock/jdbc/schema-h2.sql")
-			.run((context) -> assertThat(context).hasSingleBean(FencingTable.class));
+			.run(FencingTableStartupIT::assertOpen);
 	}
 
 	@Test
 	void rejectsUnsupportedDatabase() throws SQLException {
 		DataSource oracle = mock(DataSource.class, RETURNS_DEEP_STUBS);
 		given(oracle.getConnection().getMetaData().getDatabaseProductName()).willReturn("Oracle");
-		assertFails(this.withoutDatabase.withBean(DataSourceTransactionManager.class, oracle), "Oracle", "PostgreSQL");
+		assertFails(this.withoutDatabase.withBean(DataSourceTransactionManager.class, oracle),
+				"does not support the database Oracle");
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "8.0.11-TiDB-v8.5.6, TiDB", "9.6.0-ShardingSphere-Proxy 5.1.0, ShardingSphere-Proxy" })
+	@CsvSource({ "8.0.11-TiDB-v8.5.6, TiDB", "9.6.0-ShardingSphere-Proxy 5.1.0, ShardingSphere-Proxy",
+			"8.0.40-Vitess, Vitess" })
 	void rejectsUnsafeServerAlthoughDriverReportsMySql(String version, String name) throws SQLException {
 		DataSource server = mock(DataSource.class, RETURNS_DEEP_STUBS);
 		given(server.getConnection().getMetaData().getDatabaseProductName()).willReturn("MySQL");
@@ -163,7 +159,7 @@ class FencingTableStartupIT {
 
 		};
 		this.withoutDatabase.withBean(DataSourceTransactionManager.class, server)
-			.run((context) -> assertThat(context).hasSingleBean(FencingTable.class));
+			.run(FencingTableStartupIT::assertOpen);
 	}
 
 	@Test
@@ -183,20 +179,7 @@ class FencingTableStartupIT {
 		this.withoutDatabase.withBean(DataSourceTransactionManager.class, database())
 			.withBean("messaging", PlatformTransactionManager.class, () -> mock(PlatformTransactionManager.class),
 					(definition) -> definition.setPrimary(primary))
-			.run((context) -> assertThat(context).hasSingleBean(FencingTable.class));
-	}
-
-	@Test
-	void needsPrimaryTransactionManagerToChooseAmongDatabases() {
-		ApplicationContextRunner one = this.withoutDatabase.withBean("first", DataSourceTransactionManager.class,
-				database());
-		assertFails(one.withBean("second", DataSourceTransactionManager.class, database()), "2 data sources",
-				"@Primary");
-		DataSource primary = database();
-		one.withBean("second", DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(primary),
-				(definition) -> definition.setPrimary(true))
-			.run((context) -> assertThat(new JdbcTemplate(primary).queryForList("SELECT * FROM redlock_fence"))
-				.isEmpty());
+			.run(FencingTableStartupIT::assertOpen);
 	}
 
 	@Test
@@ -235,7 +218,8 @@ class FencingTableStartupIT {
 	void detectsLazyRoutingBehindProxyThatIsNotEqualToItself() {
 		DataSource unknown = new DelegatingDataSource(database());
 		DataSource monitored = forwarding(DataSource.class, new LazyConnectionDataSourceProxy(unknown));
-		assertFails(this.withoutDatabase.withBean(DataSourceTransactionManager.class, monitored), "connects lazily");
+		assertFails(this.withoutDatabase.withBean(DataSourceTransactionManager.class, monitored),
+				"routed-before-transaction=true");
 	}
 
 	/**
@@ -280,7 +264,7 @@ class FencingTableStartupIT {
 		DataSource sharded = mock(RETURNS_DEEP_STUBS);
 		given(sharded.getConnection().isWrapperFor(ShardingSphereConnection.class)).willReturn(true);
 		ApplicationContextRunner runner = this.runner.withBean(DataSource.class, () -> sharded);
-		assertFails(runner, "does not support ShardingSphere");
+		assertFails(runner, "does not support the database ShardingSphere");
 		runner.withPropertyValues("redlock.fencing.jdbc.enabled=false")
 			.run((context) -> assertThat(context).hasNotFailed());
 	}

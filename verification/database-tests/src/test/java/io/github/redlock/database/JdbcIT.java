@@ -116,7 +116,7 @@ class JdbcIT {
 
 		@Test
 		void resumedTransactionKeepsLockThatWasAcquiredDuringItsSuspension() {
-			Lock lock = this.redlock.getLock("item");
+			Lock lock = this.redlock.getLock("item", LockOptions.builder().fenced(false).build());
 			LogCapture.during(() -> stock().transaction(() -> {
 				stock().newTransaction(lock::lock);
 				stock().sell();

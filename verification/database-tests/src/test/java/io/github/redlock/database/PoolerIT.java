@@ -81,7 +81,7 @@ class PoolerIT {
 		this.admin.execute("ALTER DATABASE postgres SET default_transaction_isolation = 'serializable'");
 		DatabaseServer pooler = this.opened.add(this.database.pgbouncer());
 		assertThat(levelsOfServerConnections(pooler)).containsOnly("serializable");
-		FencingTable table = start(pooler.url()).getBean(FencingTable.class);
+		FencingTable table = AbstractDatabaseContract.fencingTable(start(pooler.url()));
 		assertThat(levelsOfServerConnections(pooler)).containsOnly("serializable");
 		this.admin.update("INSERT INTO redlock_fence VALUES ('old', 1, 1)");
 		VirtualTime time = new VirtualTime();

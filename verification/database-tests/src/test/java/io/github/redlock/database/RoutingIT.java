@@ -62,7 +62,6 @@ class RoutingIT {
 
 		private SpringApplicationBuilder application(DataSource dataSource) {
 			return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-				.properties(FENCED)
 				.initializers((context) -> ((GenericApplicationContext) context).registerBean(DataSource.class,
 						() -> dataSource));
 		}
@@ -128,8 +127,12 @@ class RoutingIT {
 		}
 
 		@Test
-		void needsNoConfirmationForEagerRoutingOrLazyPool() {
-			run(application(routing()).properties(WITHOUT_JPA)).close();
+		void refusesEagerRoutingWithoutConfirmation() {
+			assertRefused(application(routing()).properties(WITHOUT_JPA));
+		}
+
+		@Test
+		void needsNoConfirmationForLazyPool() {
 			try (HikariDataSource pool = new HikariDataSource()) {
 				pool.setDataSource(this.admin.getDataSource());
 				run(application(new LazyConnectionDataSourceProxy(pool)).properties(WITHOUT_JPA)).close();

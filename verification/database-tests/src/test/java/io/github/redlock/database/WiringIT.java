@@ -22,6 +22,7 @@ import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,6 +39,7 @@ import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -76,9 +78,9 @@ class WiringIT {
 				new Wiring(Wirings.InsideOtherManager.class, Outcome.FENCED, MANAGER),
 				new Wiring(Wirings.InsideSupports.class, Outcome.FENCED, MANAGER),
 				new Wiring(Wirings.OtherManagerInside.class, Outcome.FENCED, MANAGER),
-				new Wiring(Wirings.SecondPool.class, Outcome.WARNED, MANAGER),
-				new Wiring(Wirings.SecondPoolAfterCommit.class, Outcome.WARNED, MANAGER),
-				new Wiring(Wirings.CopiedListeners.class, Outcome.WARNED, MANAGER),
+				new Wiring(Wirings.SecondPool.class, Outcome.FENCED, MANAGER),
+				new Wiring(Wirings.SecondPoolAfterCommit.class, Outcome.FENCED, MANAGER),
+				new Wiring(Wirings.CopiedListeners.class, Outcome.FENCED, MANAGER),
 				new Wiring(Wirings.EarlyClient.class, Outcome.WARNED, MANAGER),
 				new Wiring(Wirings.ReplacedClient.class, Outcome.WARNED, MANAGER),
 				new Wiring(Wirings.ProxiedClient.class, Outcome.WARNED, MANAGER),
@@ -98,7 +100,7 @@ class WiringIT {
 			.asString()
 			.contains("of [" + wiring.fenced + "] are fenced");
 		if (wiring.outcome == Outcome.WARNED) {
-			assertThat(log).anyMatch((line) -> line.contains("[other] cannot use that table"))
+			assertThat(log).anyMatch((line) -> line.contains("[other] are not fenced"))
 				.anyMatch((line) -> line.matches(".*'other' runs under the lock .* but is not fenced.*"));
 		}
 	}
@@ -139,24 +141,27 @@ class WiringIT {
 	}
 
 	@ParameterizedTest
-	@ValueSource(classes = { Wirings.Unsynchronized.class, Wirings.JpaWithoutVendorAdapter.class })
-	void failsToStartIfNoManagerIsFenced(Class<?> configuration) {
+	@MethodSource("unfenceableManagers")
+	void failsToStartIfNoManagerIsFenced(Class<?> configuration, String remedy) {
 		run(configuration, true,
 				(context) -> assertThat(context).getFailure()
 					.isInstanceOf(RedlockConfigurationException.class)
 					.extracting(Throwable::getLocalizedMessage)
 					.asString()
-					.contains("none of the transaction managers [transactionManager]", "SYNCHRONIZATION_NEVER"));
+					.contains(remedy));
 	}
 
-	/** The check for lazy routing is disabled, because it creates lazy managers. */
+	static Stream<Arguments> unfenceableManagers() {
+		return Stream.of(Arguments.of(Wirings.Unsynchronized.class, "SYNCHRONIZATION_NEVER"),
+				Arguments.of(Wirings.JpaWithoutVendorAdapter.class, "JpaVendorAdapter"));
+	}
+
 	private static ApplicationContextRunner runner(boolean table) {
 		return new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class,
 					DistributedLockAutoConfiguration.class, DataSourceAutoConfiguration.class,
 					DataSourceTransactionManagerAutoConfiguration.class, TransactionAutoConfiguration.class))
-			.withPropertyValues("redlock.mode=in-memory", "redlock.fencing.jdbc.enabled=" + table,
-					"redlock.fencing.jdbc.routed-before-transaction=true")
+			.withPropertyValues("redlock.mode=in-memory", "redlock.fencing.jdbc.enabled=" + table)
 			.withBean("shop", Shop.class);
 	}
 
@@ -179,7 +184,10 @@ class WiringIT {
 	static boolean isFenced(BeanFactory beans, Consumer<Runnable> call) {
 		JdbcTemplate jdbc = new JdbcTemplate(beans.getBean(DataSource.class));
 		AtomicBoolean stored = new AtomicBoolean();
-		call.accept(() -> stored.set(hasToken(jdbc)));
+		call.accept(() -> stored.set(TransactionSynchronizationManager.getResourceMap()
+			.keySet()
+			.stream()
+			.anyMatch((resource) -> resource instanceof DataSource bound && hasToken(new JdbcTemplate(bound)))));
 		return jdbc.update("DELETE FROM redlock_fence") == 1 && stored.get();
 	}
 

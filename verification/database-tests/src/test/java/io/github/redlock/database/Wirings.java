@@ -403,8 +403,8 @@ final class Wirings {
 
 	}
 
-	/** Only a client that knows of the table warns about the second pool. */
-	@Import(SecondPool.class)
+	/** Only a client that knows of the table warns about the second manager. */
+	@Import(UnsynchronizedSecondManager.class)
 	static class EarlyClient {
 
 		@Bean
@@ -414,7 +414,7 @@ final class Wirings {
 
 	}
 
-	@Import(SecondPool.class)
+	@Import(UnsynchronizedSecondManager.class)
 	static class ReplacedClient {
 
 		@Bean
@@ -429,7 +429,7 @@ final class Wirings {
 
 	}
 
-	@Import(SecondPool.class)
+	@Import(UnsynchronizedSecondManager.class)
 	static class ProxiedClient {
 
 		@Bean

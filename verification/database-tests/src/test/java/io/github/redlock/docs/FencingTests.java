@@ -28,7 +28,6 @@ import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.annotation.DirtiesContext.ClassMode;
-import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
 import org.springframework.test.context.jdbc.Sql;
 import org.springframework.transaction.annotation.Transactional;
@@ -41,7 +40,6 @@ import static org.mockito.Mockito.verifyNoInteractions;
  * The test from the testing guide with which an application checks its own setup, against
  * a correct method. {@link UnfencedMethodTests} runs it against a wrong one.
  */
-@TestPropertySource(properties = "redlock.fencing.jdbc.enabled=true")
 @Sql(statements = "INSERT INTO account (id, balance) VALUES (1, 0)")
 @SpringBootTest
 @AutoConfigureRedlock

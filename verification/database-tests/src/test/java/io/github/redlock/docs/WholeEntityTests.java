@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Runs the example of the limits page in which a rename writes the whole entity. */
-@SpringBootTest(properties = { "redlock.fencing.jdbc.enabled=true", "redlock.locks.product.wait-time=0" })
+@SpringBootTest(properties = "redlock.locks.product.wait-time=0")
 @AutoConfigureRedlock
 class WholeEntityTests {
 

@@ -8,6 +8,7 @@ package io.github.redlock.explorer;
 import java.sql.PreparedStatement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -70,8 +71,8 @@ final class Instance implements AutoCloseable {
 			.properties(redis.properties())
 			// Only the scenario may decide when a call waits, or when a lock is renewed.
 			.properties("spring.main.banner-mode=off", "logging.level.root=off", "spring.jpa.hibernate.ddl-auto=none",
-					"redlock.wait-time=0", "redlock.ttl=10m", "redlock.fencing.jdbc.initialize-schema=always",
-					"redlock.fencing.jdbc.enabled=" + !setup.has(Setup.Option.NO_TABLE))
+					"redlock.wait-time=0", "redlock.ttl=10m")
+			.properties(setup.has(Setup.Option.NO_TABLE) ? Map.of("redlock.fencing.jdbc.enabled", false) : Map.of())
 			.run();
 		this.redlock = this.context.getBean(Redlock.class);
 		this.methods = this.context.getBean(AnnotatedMethods.class);

@@ -273,8 +273,6 @@ class ProtectionIT {
 		private ApplicationContextRunner application(Store store) {
 			ApplicationContextRunner runner = library().withUserConfiguration(Application.class)
 				.withPropertyValues(this.redis.properties())
-				.withPropertyValues("redlock.fencing.jdbc.enabled=true",
-						"redlock.fencing.jdbc.initialize-schema=always")
 				.withBean(Store.class, () -> store)
 				.withBean(DataSource.class, () -> this.dataSource)
 				.withBean(PlatformTransactionManager.class,

@@ -24,7 +24,7 @@ final class AttributeChecks {
 	private AttributeChecks() {
 	}
 
-	static void check(DistributedLockAttributes attributes, boolean fencingTable) {
+	static void check(DistributedLockAttributes attributes, boolean fencingRequired) {
 		if (Proxies.findClient(attributes.redlock().get()).isEmpty()) {
 			// A test that mocks the bean must still start, because it may never call this
 			// method.
@@ -33,7 +33,7 @@ final class AttributeChecks {
 			return;
 		}
 		checkHoldAtLeast(attributes, checkOptions(attributes));
-		if (fencingTable && attributes.isFenced() && attributes.policies().mayProceed()) {
+		if (fencingRequired && attributes.isFenced() && attributes.policies().mayProceed()) {
 			throw attributes.description()
 				.invalid("fenced", true,
 						"cannot be combined with the PROCEED policy, because a call without the lock would bypass the fencing table",

@@ -5,9 +5,13 @@
 
 package io.github.redlock.internal.transaction.fencing;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The SQL for one {@link FencingTable}, in the dialect of its database. Immutable. */
@@ -30,7 +34,14 @@ final class FencingStatements {
 
 	final FencingDialect dialect;
 
-	final FencingTableName table;
+	/** The configured name of the table. */
+	final FencingTableName name;
+
+	/** The name as the statements write it. */
+	final String table;
+
+	/** Whether {@link #table} means the same whichever schema a connection selects. */
+	final boolean qualified;
 
 	/** Reads the row of a key. */
 	final String select;
@@ -74,16 +85,22 @@ final class FencingStatements {
 
 	private final String oldKeys;
 
-	FencingStatements(FencingDialect dialect, FencingTableName table) {
+	FencingStatements(FencingDialect dialect, FencingTableName name) {
+		this(dialect, name, name.value());
+	}
+
+	private FencingStatements(FencingDialect dialect, FencingTableName name, String table) {
 		this.dialect = dialect;
+		this.name = name;
 		this.table = table;
-		this.select = select(table.value());
+		this.qualified = table.contains(".");
+		this.select = select(table);
 		this.selectForUpdate = this.select + " FOR UPDATE";
 		this.upsert = upsert(dialect).formatted(table);
 		this.storeUnlessStale = "INSERT INTO " + table + COLUMNS + " VALUES (?, ?, ?) ON DUPLICATE KEY UPDATE"
 				+ " version = CASE WHEN token > ? THEN version ELSE ? END, token = GREATEST(token, ?)";
 		this.lock = "INSERT INTO " + table + COLUMNS + " VALUES (?, 0, 0) ON DUPLICATE KEY UPDATE version = version";
-		this.location = location(dialect, table);
+		this.location = location(dialect, table, this.qualified);
 		this.check = "UPDATE " + table + " SET token = token, version = version WHERE resource_key = ''";
 		this.delete = "DELETE FROM " + table + " WHERE resource_key = ?";
 		this.oldKeys = "SELECT resource_key FROM " + table
@@ -118,16 +135,44 @@ final class FencingStatements {
 	 * transaction of another tenant would take the shared table for another one, and wait
 	 * for the row that its own caller has locked.
 	 */
-	private static String location(FencingDialect dialect, FencingTableName table) {
-		String schema = table.isQualified() ? "" : ", " + dialect.currentSchema();
+	private static String location(FencingDialect dialect, String table, boolean qualified) {
+		String schema = qualified ? "" : ", " + dialect.currentSchema();
 		return switch (dialect) {
 			// The start time identifies the server. FOR UPDATE makes Pgpool-II send the
 			// query to the primary, because a standby would look like a different server.
 			case POSTGRESQL -> "SELECT CONCAT_WS(' ', EXTRACT(EPOCH FROM pg_postmaster_start_time()),"
-					+ " current_database(), to_regclass('" + table + "')::oid) FOR UPDATE";
+					+ " current_database(), to_regclass('" + table.replace("'", "''") + "')::oid) FOR UPDATE";
 			case MYSQL -> "SELECT CONCAT_WS(' ', @@hostname, @@port" + schema + ")";
 			case H2 -> "SELECT CONCAT_WS(' ', DATABASE_PATH(), DATABASE()" + schema + ")";
 		};
+	}
+
+	/** Return the statements for the unqualified table of the given schema. */
+	FencingStatements in(String schema) {
+		return new FencingStatements(this.dialect, this.name, this.name.in(this.dialect.quote(schema)));
+	}
+
+	/** Return the statement that creates the table, on one line. */
+	String create() {
+		try {
+			return new ClassPathResource(this.dialect.schema(), FencingStatements.class.getClassLoader())
+				.getContentAsString(StandardCharsets.UTF_8)
+				.replaceAll("--.*", "")
+				.replaceAll("\\s+", " ")
+				.strip()
+				.replace(FencingTableName.DEFAULT.value(), this.table);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/** Return a query for the schema in which the unqualified name finds the table. */
+	String schema() {
+		return (this.dialect == FencingDialect.POSTGRESQL)
+				? "SELECT n.nspname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace"
+						+ " WHERE c.oid = to_regclass('" + this.name + "')"
+				: "SELECT " + this.dialect.currentSchema();
 	}
 
 	static Object[] storeArguments(String key, long token, long version) {
@@ -136,7 +181,7 @@ final class FencingStatements {
 
 	/** Return {@link #selectForUpdate} for the unqualified table of the given schema. */
 	String selectForUpdateIn(String schema) {
-		return select(this.dialect.quote(schema) + "." + this.table) + " FOR UPDATE";
+		return select(this.name.in(this.dialect.quote(schema))) + " FOR UPDATE";
 	}
 
 	/**

@@ -5,10 +5,14 @@
 
 package io.github.redlock.internal.transaction.fencing;
 
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.core.options.MessageValues;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The name of the {@link FencingTable}. A name cannot be a parameter of a statement, so
@@ -40,6 +44,20 @@ public record FencingTableName(String value) {
 	 */
 	boolean isQualified() {
 		return this.value.contains(".");
+	}
+
+	/** Return the schema of a qualified name, in the case that the database stores. */
+	String storedSchema(DatabaseMetaData metadata) throws SQLException {
+		String schema = this.value.substring(0, this.value.indexOf('.'));
+		if (metadata.storesUpperCaseIdentifiers()) {
+			return schema.toUpperCase(Locale.ROOT);
+		}
+		return metadata.storesLowerCaseIdentifiers() ? schema.toLowerCase(Locale.ROOT) : schema;
+	}
+
+	/** Return this name with the given schema in front, if there is one. */
+	String in(@Nullable String schema) {
+		return (schema != null) ? schema + "." + this.value : this.value;
 	}
 
 	@Override

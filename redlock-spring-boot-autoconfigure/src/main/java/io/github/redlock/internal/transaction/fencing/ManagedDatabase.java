@@ -6,14 +6,14 @@
 package io.github.redlock.internal.transaction.fencing;
 
 import java.sql.Connection;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
 import io.github.redlock.internal.core.concurrent.SystemTimeSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.DefaultJpaDialect;
@@ -25,35 +25,47 @@ import org.springframework.util.ClassUtils;
 
 /**
  * The JDBC database behind one transaction manager: its data source, its default
- * isolation level, and its fencing table if it has one. This class is thread-safe.
+ * isolation level, and its fencing table. The table is opened when it is first needed.
+ * Only two results are final: the table is open, or the transactions are unfenced. After
+ * any other failure, the next locked transaction tries again. This class is thread-safe.
  */
 public final class ManagedDatabase {
 
 	static final boolean JPA = ClassUtils.isPresent("org.springframework.orm.jpa.JpaTransactionManager",
 			ManagedDatabase.class.getClassLoader());
 
+	private static final Logger logger = LoggerFactory.getLogger(ManagedDatabase.class);
+
 	final FencingFailureLog failures = new FencingFailureLog(SystemTimeSource::systemNanoTime);
 
 	private final DataSource dataSource;
 
-	private final @Nullable Supplier<FencingTable> table;
+	private final FencingMode mode;
+
+	private final Supplier<FencingTable> opener;
+
+	private volatile @Nullable FencingTable table;
+
+	private volatile @Nullable String unfencedReason;
 
 	/** The default isolation level, which is cached because reading it costs a query. */
 	private volatile @Nullable Integer defaultIsolation;
 
-	ManagedDatabase(DataSource dataSource, @Nullable Supplier<FencingTable> table) {
+	ManagedDatabase(DataSource dataSource, FencingMode mode, Supplier<FencingTable> opener) {
 		this.dataSource = dataSource;
-		this.table = table;
+		this.mode = mode;
+		this.opener = opener;
+		this.unfencedReason = (mode == FencingMode.DISABLED) ? "redlock.fencing.jdbc.enabled is false." : null;
 	}
 
 	/**
 	 * Return the database of a JDBC or JPA transaction manager, if any.
-	 * @param table supplies the fencing table, or {@code null} if it is disabled
+	 * @param opener opens the fencing table, or throws a {@link FencingObstacle}
 	 */
-	public static @Nullable ManagedDatabase of(PlatformTransactionManager manager,
-			@Nullable Supplier<FencingTable> table) {
+	public static @Nullable ManagedDatabase of(PlatformTransactionManager manager, FencingMode mode,
+			Supplier<FencingTable> opener) {
 		DataSource dataSource = dataSourceOf(manager);
-		return (dataSource != null) ? new ManagedDatabase(dataSource, table) : null;
+		return (dataSource != null) ? new ManagedDatabase(dataSource, mode, opener) : null;
 	}
 
 	/**
@@ -77,18 +89,17 @@ public final class ManagedDatabase {
 	 * Return whether a JPA manager lacks the vendor's dialect that exposes its
 	 * connection.
 	 */
-	public static boolean hidesConnection(PlatformTransactionManager manager) {
+	static boolean hidesConnection(PlatformTransactionManager manager) {
 		return JPA && manager instanceof JpaTransactionManager jpa
 				&& jpa.getJpaDialect().getClass() == DefaultJpaDialect.class;
 	}
 
-	/**
-	 * Return whether two data sources are identical or equal. {@code equals} alone is not
-	 * enough, because a proxy that forwards that method to its target, as JavaMelody's
-	 * does, is not equal to itself.
-	 */
-	public static boolean isSame(DataSource dataSource, @Nullable DataSource other) {
-		return Objects.equals(dataSource, other);
+	public DataSource dataSource() {
+		return this.dataSource;
+	}
+
+	public boolean requiresFencing() {
+		return this.mode == FencingMode.REQUIRED;
 	}
 
 	/** Return the holder of the connection that is bound to this thread, if any. */
@@ -96,14 +107,62 @@ public final class ManagedDatabase {
 		return TransactionSynchronizationManager.getResource(this.dataSource);
 	}
 
-	/** Return the fencing table, or {@code null} if this database does not have one. */
-	public @Nullable FencingTable fencingTable() {
-		FencingTable table = (this.table != null) ? this.table.get() : null;
-		return (table != null && isSame(table.dataSource(), this.dataSource)) ? table : null;
+	/** Return the fencing table if it is open. */
+	public @Nullable FencingTable openedTable() {
+		return this.table;
 	}
 
-	public Optional<FencingTableName> fencingTableName() {
-		return Optional.ofNullable(fencingTable()).map(FencingTable::name);
+	/** Return why transactions run unfenced, once that is known. */
+	public @Nullable String unfencedReason() {
+		return this.unfencedReason;
+	}
+
+	/** Return whether the table is open, or known not to be used. */
+	public boolean isSettled() {
+		return this.table != null || this.unfencedReason != null;
+	}
+
+	/**
+	 * Open the fencing table, unless this database {@link #isSettled() is settled}.
+	 * @throws FencingObstacle if locked transactions must fail for now
+	 */
+	public void open() {
+		try {
+			if (!isSettled()) {
+				this.table = this.opener.get();
+			}
+		}
+		catch (FencingObstacle ex) {
+			if (ex.kind() != FencingObstacle.Kind.UNSUPPORTED || requiresFencing()) {
+				throw ex;
+			}
+			this.unfencedReason = ex.getLocalizedMessage();
+		}
+	}
+
+	/**
+	 * Return the fencing table for a locked transaction, or {@code null} if that runs
+	 * unfenced.
+	 * @throws org.springframework.dao.DataAccessException if the table cannot be opened
+	 */
+	@Nullable FencingTable fencingTable() {
+		if (isSettled()) {
+			return this.table;
+		}
+		try {
+			open();
+		}
+		catch (FencingObstacle ex) {
+			throw ex.forTransaction();
+		}
+		FencingTable opened = this.table;
+		if (opened != null) {
+			logger.info("Opened the fencing table {}", opened.description());
+		}
+		else {
+			logger.warn("A locked transaction is not fenced. {}", this.unfencedReason);
+		}
+		return opened;
 	}
 
 	/**

@@ -9,13 +9,16 @@ import java.util.stream.Stream;
 
 import org.hibernate.FlushMode;
 import org.hibernate.Session;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.util.ClassUtils;
 
 /**
- * Inspects the session of a transaction. This class can be used without Hibernate.
+ * Inspects the session of a transaction, and its factory. This class can be used without
+ * Hibernate.
  */
 public final class HibernateSessions {
 
@@ -31,6 +34,16 @@ public final class HibernateSessions {
 		return PRESENT && resource instanceof EntityManagerHolder holder
 				&& holder.getEntityManager().getDelegate() instanceof Session session
 				&& session.getHibernateFlushMode() == FlushMode.MANUAL;
+	}
+
+	/**
+	 * Return whether a session factory takes its connections from a
+	 * {@code MultiTenantConnectionProvider} instead of its data source.
+	 */
+	public static boolean connectsByTenant(@Nullable Object factory) {
+		return PRESENT && factory instanceof EntityManagerFactoryInfo info
+				&& info.getNativeEntityManagerFactory() instanceof SessionFactoryImplementor sessions
+				&& sessions.getSessionFactoryOptions().isMultiTenancyEnabled();
 	}
 
 }

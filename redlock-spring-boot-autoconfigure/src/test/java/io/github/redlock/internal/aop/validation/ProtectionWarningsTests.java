@@ -28,7 +28,8 @@ import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.ReactiveTransactionManager;
 
@@ -86,8 +87,8 @@ class ProtectionWarningsTests {
 	}
 
 	private static ApplicationContextRunner withBlockingManager(ApplicationContextRunner runner) {
-		return runner.withBean(PlatformTransactionManager.class,
-				() -> new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+		return runner.withBean(PlatformTransactionManager.class, () -> new DataSourceTransactionManager(
+				new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2).generateUniqueName(true).build()));
 	}
 
 	private static List<String> warnings(ApplicationContextRunner runner) {

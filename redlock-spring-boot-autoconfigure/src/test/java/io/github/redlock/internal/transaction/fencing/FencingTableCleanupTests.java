@@ -39,7 +39,7 @@ class FencingTableCleanupTests {
 		try (DatabaseServer database = DatabaseServer.h2()) {
 			VirtualTime time = new VirtualTime();
 			DataSource dataSource = spy(database.jdbc().getDataSource());
-			new FencingTableCleanup(FencingTable.open(dataSource, FencingTableName.DEFAULT, (embedded) -> true),
+			new FencingTableCleanup(FencingTable.open(dataSource, FencingTableName.DEFAULT, (missing) -> true),
 					Duration.ofDays(1), time)
 				.start();
 			database.jdbc().update("INSERT INTO redlock_fence VALUES ('old', 1, 1)");
@@ -56,7 +56,7 @@ class FencingTableCleanupTests {
 		try (DatabaseServer database = DatabaseServer.h2()) {
 			VirtualTime time = new VirtualTime();
 			DataSource dataSource = spy(database.jdbc().getDataSource());
-			FencingTable table = FencingTable.open(dataSource, FencingTableName.DEFAULT, (embedded) -> true);
+			FencingTable table = FencingTable.open(dataSource, FencingTableName.DEFAULT, (missing) -> true);
 			database.jdbc().update("INSERT INTO redlock_fence VALUES ('old', 1, 1)");
 			willThrow(SQLException.class).willCallRealMethod().given(dataSource).getConnection();
 			new FencingTableCleanup(table, Duration.ofDays(1), time).start();

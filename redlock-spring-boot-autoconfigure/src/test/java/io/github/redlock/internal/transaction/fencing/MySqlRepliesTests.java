@@ -117,7 +117,7 @@ class MySqlRepliesTests {
 	void reportsRootCauseOfOtherError(SQLException error) throws SQLException {
 		given(this.statement.executeUpdate()).willThrow(error);
 		assertThatExceptionOfType(RedlockConfigurationException.class).isThrownBy(this::open)
-			.withMessageContaining("not writable: " + error.getMessage());
+			.withMessageContaining(": " + error.getMessage());
 	}
 
 	static Stream<SQLException> reportsRootCauseOfOtherError() {
@@ -154,7 +154,8 @@ class MySqlRepliesTests {
 			throw new SQLTimeoutException();
 		});
 		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource)).executeWithoutResult((status) -> {
-			TransactionFence fence = new TransactionFence(new ManagedDatabase(this.dataSource, () -> table), null);
+			TransactionFence fence = new TransactionFence(
+					new ManagedDatabase(this.dataSource, FencingMode.REQUIRED, () -> table), null);
 			assertThatExceptionOfType(QueryTimeoutException.class).isThrownBy(() -> fence.fenceHandle(lock))
 				.withMessageContaining("former holder");
 			fence.completed();
@@ -193,7 +194,7 @@ class MySqlRepliesTests {
 	}
 
 	private FencingTable open() {
-		return FencingTable.open(this.dataSource, FencingTableName.DEFAULT, (embedded) -> false);
+		return FencingTable.open(this.dataSource, FencingTableName.DEFAULT, (missing) -> false);
 	}
 
 }

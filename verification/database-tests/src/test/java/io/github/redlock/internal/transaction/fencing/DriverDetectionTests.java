@@ -36,8 +36,8 @@ class DriverDetectionTests {
 		DataSource dataSource = mock(Answers.RETURNS_DEEP_STUBS);
 		given(dataSource.getConnection().isWrapperFor(ShardingSphereConnection.class)).willReturn(true);
 		ContextClassLoader.outsideApplication(() -> assertThatExceptionOfType(RedlockConfigurationException.class)
-			.isThrownBy(() -> FencingTable.open(dataSource, FencingTableName.DEFAULT, (embedded) -> false))
-			.withMessageContaining("does not support ShardingSphere"));
+			.isThrownBy(() -> FencingTable.open(dataSource, FencingTableName.DEFAULT, (missing) -> false))
+			.withMessageContaining("does not support the database ShardingSphere"));
 	}
 
 	@Test

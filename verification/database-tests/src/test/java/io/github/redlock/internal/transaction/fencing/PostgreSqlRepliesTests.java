@@ -38,6 +38,7 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
 import static org.mockito.BDDMockito.willAnswer;
 import static org.mockito.BDDMockito.willThrow;
+import static org.mockito.Mockito.clearInvocations;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.times;
@@ -63,7 +64,7 @@ class PostgreSqlRepliesTests {
 		given(this.connection.createStatement()).willReturn(this.statement);
 		given(this.statement.executeQuery(any())).will((call) -> oneRow());
 		given(this.connection.prepareStatement(any()).executeQuery()).will((call) -> oneRow());
-		this.table = FencingTable.open(this.dataSource, FencingTableName.DEFAULT, (embedded) -> false);
+		this.table = FencingTable.open(this.dataSource, FencingTableName.DEFAULT, (missing) -> false);
 	}
 
 	private static ResultSet oneRow() throws SQLException {
@@ -85,6 +86,7 @@ class PostgreSqlRepliesTests {
 		if (afterSavepoint) {
 			given(this.statement.execute(any())).willThrow(new SQLException("In a subtransaction", "25001"));
 		}
+		clearInvocations(this.connection);
 		new FencingTableCleanup(this.table, Duration.ofDays(1), mock(TimeSource.class)).start();
 		then(this.connection).should().prepareStatement(endsWith(" SKIP LOCKED"));
 		then(this.statement).should().execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
@@ -119,7 +121,7 @@ class PostgreSqlRepliesTests {
 			new TransactionTemplate(new DataSourceTransactionManager(this.dataSource))
 				.executeWithoutResult((status) -> {
 					TransactionFence fence = new TransactionFence(
-							new ManagedDatabase(this.dataSource, () -> this.table), null);
+							new ManagedDatabase(this.dataSource, FencingMode.REQUIRED, () -> this.table), null);
 					fence.fenceHandle((DefaultLockHandle) lock);
 					work.accept(fence);
 					fence.completed();

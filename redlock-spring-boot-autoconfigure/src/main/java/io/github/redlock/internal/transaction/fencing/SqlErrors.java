@@ -1,0 +1,64 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.fencing;
+
+import java.sql.SQLException;
+import java.sql.SQLRecoverableException;
+import java.sql.SQLTransientConnectionException;
+import java.util.Set;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes why the {@link FencingTable} is unusable, by the codes of all supported
+ * databases. Their texts can be translated.
+ */
+final class SqlErrors {
+
+	/** The states for an unknown table. H2 has three. */
+	private static final Set<String> MISSING_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
+
+	/** MySQL's errors for a read-only server and for a read-only storage engine. */
+	private static final Set<Integer> MYSQL_READ_ONLY = Set.of(1290, 1836);
+
+	private static final int MYSQL_ACCESS_DENIED = 1142;
+
+	private SqlErrors() {
+	}
+
+	/** Return the driver's exception behind a failure, if any. */
+	static @Nullable SQLException find(@Nullable Throwable failure) {
+		if (failure == null) {
+			return null;
+		}
+		return (failure instanceof SQLException error) ? error : find(failure.getCause());
+	}
+
+	static boolean isMissingTable(@Nullable SQLException error) {
+		return MISSING_TABLE.contains(state(error));
+	}
+
+	/** Return whether the table is missing, forbidden or read-only. */
+	static boolean isUnusableTable(@Nullable SQLException error) {
+		return isMissingTable(error) || isReadOnly(error) || state(error).equals("42501")
+				|| (error != null && error.getErrorCode() == MYSQL_ACCESS_DENIED);
+	}
+
+	static boolean isReadOnly(@Nullable SQLException error) {
+		return state(error).equals("25006") || (error != null && MYSQL_READ_ONLY.contains(error.getErrorCode()));
+	}
+
+	/** PostgreSQL reports its shutdown with a state that begins with 57P. */
+	static boolean isDisconnection(@Nullable SQLException error) {
+		return error instanceof SQLTransientConnectionException || error instanceof SQLRecoverableException
+				|| state(error).startsWith("08") || state(error).startsWith("57P");
+	}
+
+	private static String state(@Nullable SQLException error) {
+		return (error != null) ? String.valueOf(error.getSQLState()) : "";
+	}
+
+}

@@ -1,0 +1,261 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.database;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.support.DatabaseServer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+
+import static io.github.redlock.database.DefaultApplications.OPT_OUT;
+import static io.github.redlock.database.DefaultApplications.assertBookingFails;
+import static io.github.redlock.database.DefaultApplications.assertFenced;
+import static io.github.redlock.database.DefaultApplications.book;
+import static io.github.redlock.database.DefaultApplications.log;
+import static io.github.redlock.database.DefaultApplications.shop;
+import static io.github.redlock.database.DefaultApplications.startupFailure;
+import static io.github.redlock.database.DefaultApplications.tokens;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
+
+/** Tests finding, creating and checking the fencing table on real servers. */
+@Tag("long")
+class FencingTableCreationIT {
+
+	private static final String TABLE = "redlock_fence";
+
+	private static final String COLUMNS = " (resource_key VARCHAR(64) PRIMARY KEY, token BIGINT, version BIGINT)";
+
+	@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+	abstract static class Contract implements OnDatabase {
+
+		private final AtomicInteger names = new AtomicInteger();
+
+		DatabaseServer server;
+
+		/** The name of the test's own database, which is empty at first. */
+		String name;
+
+		DataSource database;
+
+		JdbcTemplate admin;
+
+		@BeforeAll
+		void start() {
+			this.server = startDatabase();
+		}
+
+		@AfterAll
+		void stop() {
+			if (this.server != null) {
+				this.server.close();
+			}
+		}
+
+		@BeforeEach
+		void createDatabase() {
+			this.name = "shop" + this.names.incrementAndGet();
+			this.server.jdbc().execute("CREATE DATABASE " + this.name);
+			this.database = connect(this.name, DatabaseServer.USER);
+			this.admin = new JdbcTemplate(this.database);
+		}
+
+		DataSource connect(String database, String user) {
+			return new DriverManagerDataSource(this.server.url().replaceFirst("(:\\d+/)\\w*", "$1" + database), user,
+					"");
+		}
+
+		void migrate() {
+			this.admin.execute("CREATE TABLE seat (id INT)");
+		}
+
+		@Test
+		void createsMissingTableOnce() {
+			migrate();
+			assertThat(log(shop(this.database), DefaultApplications::book))
+				.containsPattern("Created the fencing table (public|" + this.name + ").redlock_fence");
+			assertThat(log(shop(this.database), (context) -> assertThat(context).hasNotFailed())).contains("are fenced")
+				.doesNotContain("Created");
+		}
+
+		@Test
+		void lockedTransactionsFailUntilMigrationsHaveRun() {
+			shop(this.database).run((context) -> {
+				assertBookingFails(context, "first table of its schema");
+				migrate();
+				book(context);
+			});
+			assertThat(tokens(this.database, TABLE)).isOne();
+		}
+
+		@Test
+		void failsToStartWithoutPrimaryKey() {
+			this.admin.execute("CREATE TABLE " + TABLE + COLUMNS.replace(" PRIMARY KEY", ""));
+			assertThat(startupFailure(shop(this.database))).contains("PRIMARY KEY");
+		}
+
+	}
+
+	/** The MariaDB server of the tests has no users. */
+	abstract static class ContractWithUsers extends Contract {
+
+		abstract void setReadOnly(boolean readOnly);
+
+		/** Connect as a new user, which has the given privileges on one table. */
+		DataSource userWith(String privileges, String table) {
+			this.admin.batchUpdate("CREATE USER " + this.name,
+					"GRANT " + privileges + " ON " + table + " TO " + this.name);
+			return connect(this.name, this.name);
+		}
+
+		@Test
+		void lockedTransactionsFailUntilDatabaseIsWritable() {
+			migrate();
+			DataSource user = userWith("ALL", "seat");
+			this.admin.batchUpdate("CREATE TABLE " + TABLE + COLUMNS, "GRANT ALL ON " + TABLE + " TO " + this.name);
+			setReadOnly(true);
+			shop(user).run((context) -> {
+				try {
+					assertBookingFails(context, "read-only");
+				}
+				finally {
+					setReadOnly(false);
+				}
+				book(context);
+			});
+			assertThat(tokens(this.database, TABLE)).isOne();
+		}
+
+		@Test
+		void failureGivesStatementAndPrivilegesThatSuffice() {
+			migrate();
+			DataSource user = userWith("ALL", "seat");
+			String message = startupFailure(shop(user));
+			assertThat(message).endsWith(OPT_OUT);
+			this.admin.execute(message.replaceAll(".*(CREATE TABLE IF NOT EXISTS [^;]*);.*", "$1"));
+			String privileges = message.replaceAll(".*needs the (.*) and (\\w+) privileges.*", "$1, $2");
+			this.admin.execute("GRANT " + privileges + " ON " + TABLE + " TO " + this.name);
+			assertFenced(shop(user), this.database, TABLE);
+		}
+
+		@Test
+		void failsToStartWithoutPrivilegeToInsert() {
+			this.admin.execute("CREATE TABLE " + TABLE + COLUMNS);
+			assertThat(startupFailure(shop(userWith("SELECT, UPDATE, DELETE", TABLE)))).contains("not writable");
+		}
+
+	}
+
+	@Nested
+	class PostgreSql extends ContractWithUsers implements OnDatabase.PostgreSql {
+
+		@Override
+		void setReadOnly(boolean readOnly) {
+			this.server.jdbc()
+				.execute("ALTER DATABASE " + this.name + " SET default_transaction_read_only = " + readOnly);
+		}
+
+		@ParameterizedTest
+		@ValueSource(strings = { "", "always" })
+		void usesTableThatIsLaterOnSearchPath(String initializeSchema) {
+			migrate();
+			this.admin.batchUpdate("CREATE SCHEMA shared", "CREATE TABLE shared." + TABLE + COLUMNS,
+					"ALTER DATABASE " + this.name + " SET search_path = public, shared");
+			assertFenced(
+					shop(this.database)
+						.withPropertyValues("redlock.fencing.jdbc.initialize-schema=" + initializeSchema),
+					this.database, "shared." + TABLE);
+		}
+
+		@ParameterizedTest
+		@ValueSource(strings = { "ALL TABLES", "TABLES IN SCHEMA public" })
+		void doesNotCreateTableThatWouldBePublished(String tables) {
+			migrate();
+			this.admin.execute("CREATE PUBLICATION changes FOR " + tables);
+			assertThat(startupFailure(shop(this.database))).contains("a publication would include it");
+			this.admin.execute("CREATE TABLE " + TABLE + COLUMNS);
+			assertFenced(shop(this.database), this.database, TABLE);
+		}
+
+		@Test
+		void createsTableBesidePublicationOfOtherTables() {
+			migrate();
+			this.admin.execute("CREATE PUBLICATION changes FOR TABLE seat");
+			assertFenced(shop(this.database), this.database, TABLE);
+		}
+
+		@Test
+		void failsToStartIfAllTablesAreInAnotherSchema() {
+			this.admin.batchUpdate("CREATE SCHEMA shop", "CREATE TABLE shop.seat (id INT)");
+			assertThat(startupFailure(shop(this.database))).contains("first table", "redlock.fencing.jdbc.table-name");
+			assertFenced(shop(this.database).withPropertyValues("redlock.fencing.jdbc.table-name=shop." + TABLE),
+					this.database, "shop." + TABLE);
+		}
+
+	}
+
+	@Nested
+	class MySql extends ContractWithUsers implements OnDatabase.MySql {
+
+		@Override
+		void setReadOnly(boolean readOnly) {
+			this.admin.execute("SET GLOBAL read_only = " + readOnly);
+		}
+
+		@Test
+		void failsToStartWithTableThatCannotRollBack() {
+			this.admin.execute("CREATE TABLE " + TABLE + COLUMNS + " ENGINE=MyISAM");
+			assertThat(startupFailure(shop(this.database))).contains("must use InnoDB");
+		}
+
+		@Test
+		void findsTableAfterMethodHasSelectedAnotherDatabase() {
+			String other = this.name + "-eu";
+			this.admin.batchUpdate("CREATE DATABASE `" + other + "`", "CREATE TABLE `" + other + "`.seat (id INT)");
+			DataSource own = connect(other, DatabaseServer.USER);
+			shop(own).run((context) -> context.getBean(WiringIT.Shop.class)
+				.book(() -> new JdbcTemplate(own).execute("USE " + this.name)));
+			assertThat(tokens(own, TABLE)).isOne();
+		}
+
+		@Test
+		void fencesInnerTransactionInTableOfItsOwnDatabaseOnSameServer() {
+			migrate();
+			String other = this.name + "_archive";
+			this.admin.batchUpdate("CREATE DATABASE " + other, "CREATE TABLE " + other + ".seat (id INT)");
+			JdbcTransactionManager archive = new JdbcTransactionManager(connect(other, DatabaseServer.USER));
+			shop(this.database)
+				.withBean("archive", JdbcTransactionManager.class, () -> archive,
+						(definition) -> definition.setAutowireCandidate(false))
+				.run((context) -> context.getBean(WiringIT.Shop.class)
+					.book(() -> Wirings.inTransaction(archive, mock(Runnable.class))));
+			assertThat(tokens(this.database, TABLE)).isOne();
+			assertThat(tokens(this.database, other + "." + TABLE)).isOne();
+		}
+
+	}
+
+	@Nested
+	class MariaDb extends Contract implements OnDatabase.MariaDb {
+
+	}
+
+}
