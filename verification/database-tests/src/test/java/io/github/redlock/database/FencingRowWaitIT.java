@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.dao.QueryTimeoutException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -197,6 +199,19 @@ class FencingRowWaitIT {
 				second.join().join();
 			});
 			assertThat(sold()).isEqualTo(3);
+		}
+
+		@Test
+		void noWorkerWaitsForFormerHolderWithoutLimit() throws SQLException {
+			assumeFalse(this.database.url().contains("h2"), "H2 applies only its own lock timeout");
+			try (Connection former = lockRowOfItem()) {
+				this.redlock.run("item", WAIT.withTtl(Duration.ofSeconds(2)),
+						(lock) -> assertThat(List.of(asWorker(lock, stock()::sell), asWorker(lock, stock()::sell)))
+							.allSatisfy((worker) -> assertThat(worker).failsWithin(TIMEOUT)
+								.withThrowableThat()
+								.withCauseInstanceOf(QueryTimeoutException.class)));
+				former.rollback();
+			}
 		}
 
 		private CompletableFuture<Void> asWorker(LockHandle lock, Runnable work) {

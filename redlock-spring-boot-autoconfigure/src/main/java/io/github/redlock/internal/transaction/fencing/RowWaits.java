@@ -11,7 +11,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
+import io.github.redlock.internal.core.concurrent.SystemTimeSource;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * The holder can also pass its handle to <em>workers</em>, which are other threads that
  * call {@code fenceTransaction()}. Their transactions take turns at the row, and each may
- * take long, so waiting behind a worker is not limited to one TTL. Waiting behind the
- * holder's own transaction is, because the holder may be waiting for the worker, in a
- * deadlock that the database cannot detect.
+ * take long, so waiting behind a worker is not limited to one TTL. The first worker may
+ * itself be waiting for a former holder, so the others let it get the row first. Waiting
+ * behind the holder's own transaction is limited too, because the holder may be waiting
+ * for the worker, in a deadlock that the database cannot detect.
  * <p>
  * An instance is modified only by the thread of its transaction.
  */
@@ -32,19 +36,16 @@ final class RowWaits {
 	/** For each lock, the open transaction of the thread that holds it. */
 	private static final Map<DefaultLockHandle, RowWaits> HOLDERS = new ConcurrentHashMap<>();
 
-	/** For each lock, the number of open transactions of its workers. */
-	private static final Map<DefaultLockHandle, Integer> WORKERS = new ConcurrentHashMap<>();
+	/** For each lock, the open transactions of its workers. */
+	private static final Map<DefaultLockHandle, Workers> WORKERS = new ConcurrentHashMap<>();
 
 	private final Thread thread = Thread.currentThread();
 
 	/** The locks that this transaction has added to {@link #HOLDERS}. */
 	private final List<DefaultLockHandle> held = new ArrayList<>(1);
 
-	/**
-	 * The locks for which this transaction counts in {@link #WORKERS}, with the number of
-	 * workers that were ahead of it.
-	 */
-	private final Map<DefaultLockHandle, Integer> workersAhead = new HashMap<>();
+	/** This transaction's entries in {@link #WORKERS}. */
+	private final Map<DefaultLockHandle, Workers> joined = new HashMap<>();
 
 	void registerHolder(DefaultLockHandle lock) {
 		if (HOLDERS.putIfAbsent(lock, this) == null) {
@@ -52,8 +53,17 @@ final class RowWaits {
 		}
 	}
 
-	void registerWorker(DefaultLockHandle lock) {
-		this.workersAhead.computeIfAbsent(lock, (key) -> WORKERS.merge(key, 1, Integer::sum) - 1);
+	/** Lock the rows of a lock as one of its workers. */
+	void asWorker(DefaultLockHandle lock, Runnable lockRows) {
+		Workers workers = this.joined.computeIfAbsent(lock,
+				(key) -> WORKERS.merge(key, new Workers(this), Workers::join));
+		try {
+			lockRows.run();
+			workers.reachedRow = true;
+		}
+		finally {
+			workers.firstAttempt.countDown();
+		}
 	}
 
 	/** Return whether the lock's holder has an open transaction on another thread. */
@@ -69,18 +79,65 @@ final class RowWaits {
 	 * @param behindItself whether a suspended transaction of this thread may have the row
 	 */
 	@Nullable Duration limit(DefaultLockHandle lock, boolean behindItself) {
-		Duration untilEnd = lock.timeUntilEnd();
-		boolean takesTurns = this.workersAhead.getOrDefault(lock, WORKERS.getOrDefault(lock, 0)) > 0 && !behindItself
-				&& !isBehindHolder(lock);
-		return (takesTurns || (untilEnd != null && untilEnd.compareTo(lock.ttl()) < 0)) ? untilEnd : lock.ttl();
+		Workers workers = WORKERS.get(lock);
+		Duration left = lock.ttl();
+		if (workers != null && !equals(workers.first) && !behindItself && !isBehindHolder(lock)) {
+			long start = SystemTimeSource.systemNanoTime();
+			if (workers.awaitRow(shorter(left, lock.timeUntilEnd()))) {
+				return lock.timeUntilEnd();
+			}
+			left = left.minusNanos(SystemTimeSource.systemNanoTime() - start);
+		}
+		return shorter(left, lock.timeUntilEnd());
+	}
+
+	private static Duration shorter(Duration time, @Nullable Duration other) {
+		return (other != null && other.compareTo(time) < 0) ? other : time;
 	}
 
 	/** Record that the transaction no longer has any row. */
 	void clear() {
 		this.held.forEach((lock) -> HOLDERS.remove(lock, this));
-		this.workersAhead.keySet()
-			.forEach((lock) -> WORKERS.computeIfPresent(lock, (key, count) -> (count > 1) ? count - 1 : null));
-		this.workersAhead.clear();
+		this.joined.keySet().forEach((lock) -> WORKERS.computeIfPresent(lock, (key, workers) -> workers.leave()));
+		this.joined.clear();
+	}
+
+	/** The workers of one lock, for as long as any of them has an open transaction. */
+	private static final class Workers {
+
+		private final RowWaits first;
+
+		private final CountDownLatch firstAttempt = new CountDownLatch(1);
+
+		/** Whether a worker has got the row, so that no former holder blocks it. */
+		private volatile boolean reachedRow;
+
+		/** Changed only by the atomic operations of {@link RowWaits#WORKERS}. */
+		private int count = 1;
+
+		private Workers(RowWaits first) {
+			this.first = first;
+		}
+
+		private Workers join(Workers other) {
+			this.count += other.count;
+			return this;
+		}
+
+		private @Nullable Workers leave() {
+			return (--this.count > 0) ? this : null;
+		}
+
+		private boolean awaitRow(Duration timeout) {
+			try {
+				return this.firstAttempt.await(timeout.toMillis(), TimeUnit.MILLISECONDS) && this.reachedRow;
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+				return this.reachedRow;
+			}
+		}
+
 	}
 
 }
