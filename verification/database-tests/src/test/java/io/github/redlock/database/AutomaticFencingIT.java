@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
@@ -107,6 +108,21 @@ class AutomaticFencingIT {
 				stock().transaction(stock()::sell);
 			}).join();
 			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void lockThatHasExceededMaxHoldIsNotReplacedByNestedCall() {
+			Duration brief = Duration.ofMillis(300);
+			Lock lock = this.redlock.getLock("item", LockOptions.builder().ttl(brief).maxHold(brief).build());
+			lock.lock();
+			try {
+				await().until(() -> this.redlock.status().held().isEmpty());
+				assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> stock().locked(stock()::sell));
+			}
+			finally {
+				assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::unlock);
+			}
+			assertThat(sold()).isZero();
 		}
 
 		@Test
