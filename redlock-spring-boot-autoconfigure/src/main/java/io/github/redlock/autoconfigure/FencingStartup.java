@@ -92,7 +92,7 @@ final class FencingStartup implements SmartInitializingSingleton {
 		Map<String, FencingObstacle> delays = open(databases, qualifiers);
 		Set<String> names = new TreeSet<>(managers.keySet());
 		names.addAll(managerBeans());
-		if (databases.values().stream().anyMatch((database) -> database.unfencedReason() == null)) {
+		if (databases.values().stream().anyMatch(this::isFencedAsConfigured)) {
 			for (String name : this.beanFactory.getBeanNamesForType(Redlock.class, false, false)) {
 				tellClient(this.beanFactory.getSingleton(name), this.mode);
 			}
@@ -111,6 +111,11 @@ final class FencingStartup implements SmartInitializingSingleton {
 			.log("Under exclusive locks, the transactions of {} {}", group, status.text()));
 	}
 
+	/** The manager of a parent context has the mode of that context. */
+	private boolean isFencedAsConfigured(ManagedDatabase database) {
+		return database.unfencedReason() == null && (this.mode != FencingMode.REQUIRED || database.requiresFencing());
+	}
+
 	private Set<String> neededQualifiers() {
 		// A test slice such as @WebMvcTest has no transactions to fence.
 		if (this.mode == FencingMode.DISABLED || (managerBeans().isEmpty()
@@ -120,9 +125,12 @@ final class FencingStartup implements SmartInitializingSingleton {
 		Set<String> qualifiers = this.needs.qualifiers();
 		if (this.mode == FencingMode.REQUIRED) {
 			qualifiers.add(FencingNeeds.DEFAULT_MANAGER);
-			// Create a lazy or scoped manager, so that it can be checked.
-			if (defaultManager() instanceof PlatformTransactionManager manager) {
-				ManagedDatabase.dataSourceOf(manager);
+			// Create the lazy or scoped default manager, so that it can be checked. If it
+			// has no
+			// database, another manager may have one.
+			if (!(defaultManager() instanceof PlatformTransactionManager manager)
+					|| ManagedDatabase.dataSourceOf(manager) == null) {
+				this.beanFactory.getBeansOfType(PlatformTransactionManager.class);
 			}
 		}
 		return qualifiers;

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import com.baomidou.dynamic.datasource.DynamicRoutingDataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
@@ -31,6 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.BadSqlGrammarException;
@@ -61,6 +64,7 @@ import static io.github.redlock.database.DefaultApplications.tokens;
 import static io.github.redlock.database.DefaultApplications.withoutLocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
@@ -123,6 +127,42 @@ class FencingStartupIT {
 	}
 
 	@Test
+	void tableThatIsOpenedLateDoesNotBelongToFirstTenant() {
+		ThreadLocal<String> tenant = ThreadLocal.withInitial(() -> "PUBLIC");
+		DataSource selecting = new DelegatingDataSource(this.database) {
+
+			@Override
+			public Connection getConnection() throws SQLException {
+				Connection connection = super.getConnection();
+				connection.setSchema(tenant.get());
+				return connection;
+			}
+
+		};
+		new JdbcTemplate(this.database).execute("CREATE SCHEMA first");
+		withoutLocks(selecting).run((context) -> {
+			tenant.set("FIRST");
+			context.getBean(Redlock.class)
+				.run("seat", (lock) -> Wirings.inTransaction(context.getBean(JdbcTransactionManager.class),
+						mock(Runnable.class)));
+		});
+		assertThat(tokens(this.database, "public." + TABLE)).isOne();
+	}
+
+	@Test
+	void opensTableOfSecondDataSourceDuringShutdown() {
+		DataSource second = embeddedDatabase();
+		JdbcTransactionManager manager = new JdbcTransactionManager(second);
+		shop(this.database)
+			.withBean("second", JdbcTransactionManager.class, () -> manager,
+					(definition) -> definition.setAutowireCandidate(false))
+			.withBean(Farewell.class)
+			.run((context) -> context.getBean(Farewell.class).work = () -> Wirings.inTransaction(manager,
+					mock(Runnable.class)));
+		assertThat(tokens(second, TABLE)).isOne();
+	}
+
+	@Test
 	void neverCreatesFirstTableOfSchemaUnlessToldTo(@TempDir Path directory) {
 		DataSource empty = new DriverManagerDataSource("jdbc:h2:" + directory.resolve("first"));
 		shop(empty).run((context) -> {
@@ -181,6 +221,7 @@ class FencingStartupIT {
 
 	static Stream<Named<UnaryOperator<DataSource>>> refusesDataSourceThatMayRouteUntilItIsConfirmed() {
 		return Stream.of(Named.of("router", FencingStartupIT::router), Named.of("opaque", FencingStartupIT::opaque),
+				Named.of("dynamic-datasource", FencingStartupIT::dynamic),
 				Named.of("wrapped router", (pool) -> new DelegatingDataSource(router(pool))),
 				Named.of("lazy unknown wrapper",
 						(pool) -> new LazyConnectionDataSourceProxy(new DelegatingDataSource(pool))));
@@ -244,6 +285,10 @@ class FencingStartupIT {
 		return router;
 	}
 
+	private static DataSource dynamic(DataSource pool) {
+		return mock(DynamicRoutingDataSource.class, delegatesTo(pool));
+	}
+
 	private static DataSource opaque(DataSource pool) {
 		return new AbstractDataSource() {
 
@@ -269,6 +314,20 @@ class FencingStartupIT {
 	}
 
 	record Client(Redlock redlock) {
+
+	}
+
+	static class Farewell implements DisposableBean {
+
+		@Autowired
+		private Redlock redlock;
+
+		private Runnable work;
+
+		@Override
+		public void destroy() {
+			this.redlock.run("seat", (lock) -> this.work.run());
+		}
 
 	}
 

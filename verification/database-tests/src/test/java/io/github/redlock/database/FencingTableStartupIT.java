@@ -183,6 +183,23 @@ class FencingTableStartupIT {
 	}
 
 	@Test
+	void findsLazyManagerThatIsNotTheDefault() {
+		DataSource database = database();
+		this.withoutDatabase
+			.withBean("jdbc", DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(database),
+					(definition) -> definition.setLazyInit(true))
+			.withBean("messaging", PlatformTransactionManager.class, () -> mock(PlatformTransactionManager.class),
+					(definition) -> definition.setPrimary(true))
+			.run(FencingTableStartupIT::assertOpen);
+	}
+
+	@Test
+	void rejectsManagerOfParentThatDoesNotRequireFencing() {
+		DefaultApplications.withoutLocks(database())
+			.run((parent) -> assertFails(this.withoutDatabase.withParent(parent), "set the property in all of them"));
+	}
+
+	@Test
 	void passesRetentionToCleanup() {
 		List<Object> arguments = new ArrayList<>();
 		try (var cleanups = mockConstruction(FencingTableCleanup.class,

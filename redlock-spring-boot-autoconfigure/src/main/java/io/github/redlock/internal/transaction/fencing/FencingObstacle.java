@@ -25,10 +25,13 @@ public final class FencingObstacle extends RedlockConfigurationException {
 	private static final String OPT_OUT = " To do without this protection against lost updates, set"
 			+ " redlock.fencing.jdbc.enabled=false.";
 
+	private static final String NOT_REQUIRED = " To accept unfenced transactions, do not set redlock.fencing.jdbc.enabled=true. To"
+			+ " fence no database at all, set redlock.fencing.jdbc.enabled=false.";
+
 	private final Kind kind;
 
 	private FencingObstacle(Kind kind, String description, String action, @Nullable Throwable cause) {
-		super(description, action + OPT_OUT, cause);
+		super(description, action + ((kind == Kind.UNSUPPORTED) ? NOT_REQUIRED : OPT_OUT), cause);
 		this.kind = kind;
 	}
 
@@ -67,11 +70,13 @@ public final class FencingObstacle extends RedlockConfigurationException {
 	}
 
 	static FencingObstacle unreachable(Exception cause) {
+		String action = (SqlErrors.find(cause) != null)
+				? "Check the data source, and that the database is running. If the pool is exhausted, acquire the lock before"
+						+ " the transaction begins, because opening the table inside a transaction takes a second connection."
+				: "Check the data source. If it needs a current tenant, give each tenant a fencing table, and set"
+						+ " redlock.fencing.jdbc.routed-before-transaction=true (see Fencing reference in the reference documentation).";
 		return new FencingObstacle(Kind.TEMPORARY,
-				"Cannot connect to the database of the fencing table: " + firstLine(cause) + ".",
-				"Check the data source, and that the database is running. If the pool is exhausted, acquire the lock before the transaction"
-						+ " begins, because opening the table inside a transaction takes a second connection.",
-				cause);
+				"Cannot connect to the database of the fencing table: " + firstLine(cause) + ".", action, cause);
 	}
 
 	static FencingObstacle readOnly(FencingStatements sql, Exception cause) {

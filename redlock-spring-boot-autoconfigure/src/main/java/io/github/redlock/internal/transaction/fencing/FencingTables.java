@@ -10,16 +10,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
+import io.github.redlock.internal.core.concurrent.DaemonThreads;
 import io.github.redlock.internal.core.concurrent.SystemTimeSource;
 import io.github.redlock.internal.transaction.fencing.FencingObstacle.Kind;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * The fencing tables of an application context, one for each data source. Each table is
@@ -69,14 +74,39 @@ public final class FencingTables implements AutoCloseable {
 		if (known != null) {
 			return known;
 		}
-		FencingTable found = FencingTable.open(dataSource, this.settings.name(), this.settings.mayCreate());
-		FencingTable table = this.settings.allowsTablePerSchema() ? found : found.qualified();
+		Supplier<FencingTable> opening = () -> FencingTable.open(dataSource, this.settings.name(),
+				this.settings.mayCreate());
+		FencingTable table = this.settings.allowsTablePerSchema() ? opening.get() : withoutTenant(opening).qualified();
 		known = this.tables.putIfAbsent(dataSource, table);
 		if (known != null) {
 			return known;
 		}
 		new FencingTableCleanup(table, this.settings.retention(), this.time).start();
 		return table;
+	}
+
+	/**
+	 * Open a table on a thread that has no thread-locals. If a data source selects the
+	 * schema of the current tenant, each instance would otherwise keep the table of its
+	 * first caller, and not see the tokens of the others.
+	 */
+	private static FencingTable withoutTenant(Supplier<FencingTable> opening) {
+		FutureTask<FencingTable> task = new FutureTask<>(opening::get);
+		Thread thread = DaemonThreads.create("redlock-fencing-table", task);
+		// A pool that starts only now loads its driver with that class loader.
+		thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
+		thread.start();
+		try {
+			return task.get();
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw FencingObstacle.unreachable(ex);
+		}
+		catch (ExecutionException ex) {
+			ReflectionUtils.rethrowRuntimeException(Objects.requireNonNull(ex.getCause()));
+			throw new IllegalStateException(ex);
+		}
 	}
 
 	private void rejectUnsupported(PlatformTransactionManager manager) {

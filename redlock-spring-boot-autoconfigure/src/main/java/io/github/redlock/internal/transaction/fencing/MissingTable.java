@@ -69,7 +69,9 @@ public final class MissingTable {
 			return FencingObstacle.needsTable(hasTablesElsewhere() ? Kind.PERMANENT : Kind.TEMPORARY, this.sql,
 					"is missing, and is not created as the first table of its schema, which a later migration would"
 							+ " no longer find empty",
-					" If your migrations have not run yet, run them.", null);
+					" If your migrations have not run yet, run them. With redlock.fencing.jdbc.initialize-schema=always,"
+							+ " the table is created even in an empty schema.",
+					null);
 		}
 		if (isPublished()) {
 			return FencingObstacle.needsTable(Kind.PERMANENT, this.sql,
