@@ -157,7 +157,8 @@ final class Analysis {
 		this.handles.add(resource);
 		walk(step.body());
 		this.handles.remove(resource);
-		noteIf(this.current.holds(resource), Trait.HANDLE_RELEASED_BEFORE_COMMIT);
+		noteIf(this.current.holds(resource) || this.current.undone.contains(resource),
+				Trait.HANDLE_RELEASED_BEFORE_COMMIT);
 	}
 
 	/** A handle is not reentrant, so it would compete with the program's other locks. */
@@ -197,6 +198,7 @@ final class Analysis {
 		walk(block.body());
 		if (block.fails() && this.current.isWritable()) {
 			noteIf(!heldBefore.containsAll(this.lockCalls), Trait.LOCK_OUTLIVES_NESTED_ROLLBACK);
+			this.current.undone.addAll(this.current.held);
 			this.current.held.retainAll(heldBefore);
 		}
 	}
@@ -214,7 +216,10 @@ final class Analysis {
 		complete(!block.fails());
 		this.current = this.suspended.pop();
 		// A lease may be meant to expire, so it is fenced instead of being refused.
-		this.lockCalls.stream().filter(this.leases::contains).forEach(this::holdInCurrentTransaction);
+		for (String lease : this.lockCalls.stream().filter(this.leases::contains).toList()) {
+			noteIf(this.current.isWritable() && !this.current.holds(lease), Trait.LEASE_FROM_SUSPENSION);
+			holdInCurrentTransaction(lease);
+		}
 		this.current.refused |= !this.current.held.containsAll(this.lockCalls);
 	}
 
@@ -263,6 +268,9 @@ final class Analysis {
 
 		/** The resources whose tokens protect this transaction. */
 		private final Set<String> held = new HashSet<>();
+
+		/** InnoDB keeps the row of a token locked after a rollback to a savepoint. */
+		private final Set<String> undone = new HashSet<>();
 
 		/** The resources that inner transactions held when they committed. */
 		private final Set<String> innerCommits = new HashSet<>();

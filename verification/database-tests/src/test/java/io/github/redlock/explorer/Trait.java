@@ -32,6 +32,9 @@ enum Trait {
 	/** A transaction tries to commit after resuming under a lock from its suspension. */
 	LOCK_FROM_SUSPENSION,
 
+	/** A transaction resumes under a lease that it has not stored a token for. */
+	LEASE_FROM_SUSPENSION,
+
 	/** A transaction stores a token after it has begun, so it may already have read. */
 	LOCK_INSIDE_TRANSACTION,
 
