@@ -5,6 +5,9 @@
 
 package io.github.redlock.database;
 
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
@@ -193,6 +196,21 @@ class FencingTableCreationIT {
 			assertThat(startupFailure(shop(this.database))).contains("a publication would include it");
 			this.admin.execute("CREATE TABLE " + TABLE + COLUMNS);
 			assertFenced(shop(this.database), this.database, TABLE);
+		}
+
+		@Test
+		void startsWhileAnotherSessionHasLockedTable() throws SQLException {
+			this.admin.execute("CREATE TABLE " + TABLE + COLUMNS);
+			try (Connection backup = this.database.getConnection(); Statement statement = backup.createStatement()) {
+				backup.setAutoCommit(false);
+				statement.execute("LOCK TABLE " + TABLE + " IN SHARE MODE");
+				assertThat(
+						log(shop(this.database).withPropertyValues("redlock.fencing.jdbc.enabled=true"), (context) -> {
+							backup.rollback();
+							book(context);
+						}))
+					.contains("has locked the table");
+			}
 		}
 
 		@Test

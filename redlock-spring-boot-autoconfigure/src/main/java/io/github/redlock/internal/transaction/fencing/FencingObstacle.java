@@ -28,6 +28,10 @@ public final class FencingObstacle extends RedlockConfigurationException {
 	private static final String NOT_REQUIRED = " To accept unfenced transactions, do not set redlock.fencing.jdbc.enabled=true. To"
 			+ " fence no database at all, set redlock.fencing.jdbc.enabled=false.";
 
+	private static final String CHECK_DATABASE = "Check the data source, and that the database is running. If the pool is"
+			+ " exhausted, acquire the lock before the transaction begins, because opening the table inside a transaction"
+			+ " takes a second connection.";
+
 	private final Kind kind;
 
 	private FencingObstacle(Kind kind, String description, String action, @Nullable Throwable cause) {
@@ -70,13 +74,16 @@ public final class FencingObstacle extends RedlockConfigurationException {
 	}
 
 	static FencingObstacle unreachable(Exception cause) {
-		String action = (SqlErrors.find(cause) != null)
-				? "Check the data source, and that the database is running. If the pool is exhausted, acquire the lock before"
-						+ " the transaction begins, because opening the table inside a transaction takes a second connection."
+		String action = (SqlErrors.find(cause) != null) ? CHECK_DATABASE
 				: "Check the data source. If it needs a current tenant, give each tenant a fencing table, and set"
 						+ " redlock.fencing.jdbc.routed-before-transaction=true (see Fencing reference in the reference documentation).";
 		return new FencingObstacle(Kind.TEMPORARY,
 				"Cannot connect to the database of the fencing table: " + firstLine(cause) + ".", action, cause);
+	}
+
+	static FencingObstacle unanswered(Exception cause) {
+		return new FencingObstacle(Kind.TEMPORARY, "The database has not opened the fencing table in time.",
+				CHECK_DATABASE + " Also check whether another session, such as a backup, has locked the table.", cause);
 	}
 
 	static FencingObstacle readOnly(FencingStatements sql, Exception cause) {
@@ -96,6 +103,9 @@ public final class FencingObstacle extends RedlockConfigurationException {
 		}
 		if (SqlErrors.isDisconnection(error)) {
 			return unreachable(failure);
+		}
+		if (SqlErrors.isTimeout(error)) {
+			return unanswered(failure);
 		}
 		return needsTable(Kind.PERMANENT, sql, "is missing or not writable: " + firstLine(failure), "", failure);
 	}

@@ -95,7 +95,7 @@ final class FencingTableCheck {
 			}
 		}
 		catch (DataAccessException ex) {
-			boolean blocked = FencingDialect.isTimeout(ex)
+			boolean blocked = SqlErrors.isTimeout(SqlErrors.find(ex))
 					|| (ex.getCause() instanceof SQLException cause && MYSQL_BLOCKED.contains(cause.getErrorCode()));
 			if (!blocked) {
 				throw ex;

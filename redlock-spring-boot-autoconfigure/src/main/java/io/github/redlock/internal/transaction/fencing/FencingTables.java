@@ -12,6 +12,8 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -38,6 +40,9 @@ public final class FencingTables implements AutoCloseable {
 	 */
 	public static final List<String> SEATA = List.of("org.apache.seata.rm.datasource.DataSourceProxy",
 			"io.seata.rm.datasource.DataSourceProxy");
+
+	/** Some pools, such as Druid, wait for an unreachable database without a limit. */
+	private static final Duration OPENING_TIMEOUT = Duration.ofSeconds(10);
 
 	private final Map<DataSource, FencingTable> tables = new ConcurrentHashMap<>();
 
@@ -97,11 +102,15 @@ public final class FencingTables implements AutoCloseable {
 		thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
 		thread.start();
 		try {
-			return task.get();
+			return task.get(OPENING_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw FencingObstacle.unreachable(ex);
+			throw FencingObstacle.unanswered(ex);
+		}
+		catch (TimeoutException ex) {
+			task.cancel(true);
+			throw FencingObstacle.unanswered(ex);
 		}
 		catch (ExecutionException ex) {
 			ReflectionUtils.rethrowRuntimeException(Objects.requireNonNull(ex.getCause()));

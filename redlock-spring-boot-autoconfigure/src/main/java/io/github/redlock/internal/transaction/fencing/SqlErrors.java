@@ -7,6 +7,7 @@ package io.github.redlock.internal.transaction.fencing;
 
 import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
+import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
 import java.util.Set;
 
@@ -55,6 +56,14 @@ final class SqlErrors {
 	static boolean isDisconnection(@Nullable SQLException error) {
 		return error instanceof SQLTransientConnectionException || error instanceof SQLRecoverableException
 				|| state(error).startsWith("08") || state(error).startsWith("57P");
+	}
+
+	/**
+	 * Return whether a query has timed out. PostgreSQL reports that as a cancellation,
+	 * and so does Connector/J for a server-side prepared statement.
+	 */
+	static boolean isTimeout(@Nullable SQLException error) {
+		return error instanceof SQLTimeoutException || state(error).equals("57014") || state(error).equals("70100");
 	}
 
 	private static String state(@Nullable SQLException error) {

@@ -22,7 +22,7 @@ import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.mockito.Answers;
 import org.postgresql.PGConnection;
 
@@ -81,16 +81,17 @@ class PostgreSqlRepliesTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(booleans = { false, true })
-	void cleanupSetsIsolationOnlyForItsTransaction(boolean afterSavepoint) throws SQLException {
-		if (afterSavepoint) {
-			given(this.statement.execute(any())).willThrow(new SQLException("In a subtransaction", "25001"));
+	@CsvSource({ "false,", "true, 25001", "true," })
+	void cleanupSetsIsolationOnlyForItsTransaction(boolean rejected, String state) throws SQLException {
+		if (rejected) {
+			given(this.statement.execute(any()))
+				.willThrow(new SQLException("In a subtransaction, or forbidden by a filter", state));
 		}
 		clearInvocations(this.connection);
 		new FencingTableCleanup(this.table, Duration.ofDays(1), mock(TimeSource.class)).start();
 		then(this.connection).should().prepareStatement(endsWith(" SKIP LOCKED"));
 		then(this.statement).should().execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
-		then(this.connection).should(times(afterSavepoint ? 1 : 0)).rollback();
+		then(this.connection).should(times(rejected ? 1 : 0)).rollback();
 		then(this.connection).should(never()).setTransactionIsolation(anyInt());
 	}
 
