@@ -34,6 +34,7 @@ import org.slf4j.event.Level;
 
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
@@ -133,7 +134,19 @@ final class FencingStartup implements SmartInitializingSingleton {
 				this.beanFactory.getBeansOfType(PlatformTransactionManager.class);
 			}
 		}
+		else if (qualifiers.contains(FencingNeeds.DEFAULT_MANAGER)) {
+			createLazyDefaultManager();
+		}
 		return qualifiers;
+	}
+
+	private void createLazyDefaultManager() {
+		try {
+			defaultManager();
+		}
+		catch (BeanCreationException ex) {
+			logger.debug("The lazy transaction manager is not available yet", ex);
+		}
 	}
 
 	/**

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.concurrent.SynchronousQueue;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -24,6 +25,7 @@ import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.hibernate.engine.jdbc.connections.spi.AbstractDataSourceBasedMultiTenantConnectionProviderImpl;
 import org.hibernate.engine.jdbc.connections.spi.MultiTenantConnectionProvider;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,9 +34,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer;
+import org.springframework.boot.sql.init.DatabaseInitializationSettings;
+import org.springframework.boot.sql.init.dependency.DatabaseInitializationDependencyConfigurer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -50,6 +60,7 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionOperations;
 
 import static io.github.redlock.database.DefaultApplications.OPT_OUT;
 import static io.github.redlock.database.DefaultApplications.assertBookingFails;
@@ -94,6 +105,38 @@ class FencingStartupIT {
 	}
 
 	@Test
+	void opensTableOfLazyDefaultManagerIfThatCanBeCreated() {
+		ApplicationContextRunner runner = library().withBean(WiringIT.Shop.class)
+			.withBean(TransactionOperations.class, TransactionOperations::withoutTransaction);
+		runner
+			.withBean("manager", JdbcTransactionManager.class, () -> new JdbcTransactionManager(this.database),
+					(definition) -> definition.setLazyInit(true))
+			.run((context) -> assertThat(tokens(this.database, TABLE)).isZero());
+		runner.withBean("manager", JdbcTransactionManager.class, () -> {
+			throw new IllegalStateException("The database is down");
+		}, (definition) -> definition.setLazyInit(true)).run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@Test
+	void migrationCanUseLockedTransaction() {
+		shop(this.database).withUserConfiguration(Seeding.class).run((context) -> assertThat(context).hasNotFailed());
+		assertThat(tokens(this.database, TABLE)).isOne();
+	}
+
+	@Test
+	void startsUnfencedWithMockOfDatabase() throws SQLException {
+		DataSource dataSource = mock();
+		given(dataSource.getConnection()).willReturn(mock(Connection.class));
+		assertThat(log(shop(dataSource), DefaultApplications::book)).contains("are not fenced", "as a mock does");
+	}
+
+	@Test
+	void refusesScopedDataSource() {
+		assertThat(startupFailure(library().withBean(WiringIT.Shop.class).withUserConfiguration(ScopedPool.class)))
+			.contains("routed-before-transaction");
+	}
+
+	@Test
 	void createsNoTableIfFencingIsDisabled() {
 		shop(this.database).withPropertyValues("redlock.fencing.jdbc.enabled=false").run(DefaultApplications::book);
 		assertThatExceptionOfType(BadSqlGrammarException.class).isThrownBy(() -> tokens(this.database, TABLE));
@@ -124,6 +167,25 @@ class FencingStartupIT {
 			book(context);
 		})).contains("fail until the fencing table can be opened");
 		assertThat(tokens(this.database, TABLE)).isOne();
+	}
+
+	@Test
+	@Tag("long")
+	void startsIfPoolWaitsForDatabaseWithoutLimit() {
+		DataSource waiting = new DelegatingDataSource(this.database) {
+
+			@Override
+			public Connection getConnection() throws SQLException {
+				try {
+					return new SynchronousQueue<Connection>().take();
+				}
+				catch (InterruptedException ex) {
+					throw new SQLException(ex);
+				}
+			}
+
+		};
+		assertThat(log(shop(waiting), (context) -> assertThat(context).hasNotFailed())).contains("in time");
 	}
 
 	@Test
@@ -164,7 +226,8 @@ class FencingStartupIT {
 
 	@Test
 	void neverCreatesFirstTableOfSchemaUnlessToldTo(@TempDir Path directory) {
-		DataSource empty = new DriverManagerDataSource("jdbc:h2:" + directory.resolve("first"));
+		DataSource empty = new DriverManagerDataSource(
+				"jdbc:h2:" + directory.resolve("first") + ";DATABASE_TO_UPPER=FALSE");
 		shop(empty).run((context) -> {
 			assertBookingFails(context, "first table of its schema");
 			new JdbcTemplate(empty).execute("CREATE TABLE seat (id INT)");
@@ -303,6 +366,35 @@ class FencingStartupIT {
 			}
 
 		};
+	}
+
+	@Import(DatabaseInitializationDependencyConfigurer.class)
+	static class Seeding {
+
+		@Bean
+		DataSourceScriptDatabaseInitializer seed(JdbcTransactionManager manager, BeanFactory beans) {
+			return new DataSourceScriptDatabaseInitializer(manager.getDataSource(),
+					new DatabaseInitializationSettings()) {
+
+				@Override
+				public void afterPropertiesSet() {
+					book(beans);
+				}
+
+			};
+		}
+
+	}
+
+	@Import({ Wirings.Scopes.class, Wirings.Plain.class })
+	static class ScopedPool {
+
+		@Bean
+		@Scope(value = "thread", proxyMode = ScopedProxyMode.TARGET_CLASS)
+		DriverManagerDataSource dataSource() {
+			return new DriverManagerDataSource("jdbc:h2:mem:");
+		}
+
 	}
 
 	static class Job {

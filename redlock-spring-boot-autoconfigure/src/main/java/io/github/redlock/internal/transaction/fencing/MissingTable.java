@@ -88,7 +88,7 @@ public final class MissingTable {
 
 	private boolean hasTables(@Nullable String schema) {
 		return schema != null && exists(isPostgreSql() ? POSTGRESQL_TABLES + " AND n.nspname = ?"
-				: "SELECT 1 FROM information_schema.tables WHERE table_schema = ?", schema);
+				: "SELECT 1 FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = ?", schema);
 	}
 
 	/** On MySQL, the other schemas usually belong to other applications. */

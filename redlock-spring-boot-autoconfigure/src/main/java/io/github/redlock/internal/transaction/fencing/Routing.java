@@ -17,6 +17,8 @@ import jakarta.persistence.EntityManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.aop.target.HotSwappableTargetSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -71,7 +73,7 @@ public final class Routing {
 			if (isPlainPool(dataSource)) {
 				return false;
 			}
-			if (unwrap(dataSource, ROUTERS).isPresent()) {
+			if (isReplaceable(dataSource) || unwrap(dataSource, ROUTERS).isPresent()) {
 				return true;
 			}
 			if (dataSource.isWrapperFor(LazyConnectionDataSourceProxy.class)) {
@@ -93,6 +95,13 @@ public final class Routing {
 		Class<?> type = ClassUtils.getUserClass(dataSource);
 		return !(dataSource instanceof Advised proxy && !proxy.getTargetSource().isStatic())
 				&& present(POOLS).anyMatch((pool) -> pool.isInterface() ? pool.isAssignableFrom(type) : pool == type);
+	}
+
+	/** Return whether a proxy can get another pool, as in a refresh or tenant scope. */
+	private static boolean isReplaceable(@Nullable DataSource dataSource) {
+		return dataSource instanceof ScopedObject
+				|| (dataSource instanceof Advised proxy && proxy.getTargetSource() instanceof HotSwappableTargetSource)
+				|| (dataSource instanceof DelegatingDataSource wrapper && isReplaceable(wrapper.getTargetDataSource()));
 	}
 
 	private static boolean isObservedPool(@Nullable DataSource dataSource) throws SQLException {
