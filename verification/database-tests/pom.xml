@@ -68,13 +68,13 @@
 		<dependency>
 			<groupId>org.mybatis</groupId>
 			<artifactId>mybatis</artifactId>
-			<version>3.5.19</version>
+			<version>${mybatis.version}</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
 			<groupId>org.mybatis</groupId>
 			<artifactId>mybatis-spring</artifactId>
-			<version>4.1.0</version>
+			<version>${mybatis-spring.version}</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
@@ -174,7 +174,7 @@
 		<dependency>
 			<groupId>org.eclipse.persistence</groupId>
 			<artifactId>org.eclipse.persistence.jpa</artifactId>
-			<version>5.0.1</version>
+			<version>${eclipselink.version}</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

@@ -35,6 +35,11 @@ scenarios:
     stored: [A1, B1]
     costs: [WAIT_AFTER_RELEASED_HANDLE]
 
+  - name: refuses the commit after a handle was closed without a fencing row
+    run: tx{handle{new{book}}}
+    stored: [A1]
+    costs: [EXPOSED_BY_HANDLE]
+
   # A lost key
 
   - name: rolls back after a known loss

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -20,6 +21,7 @@ import javax.sql.DataSource;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.client.memory.InMemoryNodes;
 import io.github.redlock.internal.transaction.TransactionGuard;
@@ -55,16 +57,16 @@ final class FencingStartup implements SmartInitializingSingleton {
 
 	private final TransactionGuard guard;
 
-	private final FencingNeeds needs;
+	private final DeclaredLocks locks;
 
 	private final ConfigurableListableBeanFactory beanFactory;
 
 	private final FencingMode mode;
 
-	FencingStartup(TransactionGuard guard, FencingNeeds needs, ConfigurableListableBeanFactory beanFactory,
+	FencingStartup(TransactionGuard guard, DeclaredLocks locks, ConfigurableListableBeanFactory beanFactory,
 			Environment environment) {
 		this.guard = guard;
-		this.needs = needs;
+		this.locks = locks;
 		this.beanFactory = beanFactory;
 		this.mode = FencingSettings.mode(environment);
 		if (this.mode != FencingMode.DISABLED) {
@@ -84,7 +86,14 @@ final class FencingStartup implements SmartInitializingSingleton {
 	@Override
 	public void afterSingletonsInstantiated() {
 		Set<String> qualifiers = neededQualifiers();
+		Optional<MethodDescription> reactive = (this.mode != FencingMode.DISABLED && !managerBeans().isEmpty())
+				? this.locks.fencedReactiveMethod() : Optional.empty();
+		reactive.ifPresent((method) -> createLazyDefaultManager());
 		Map<String, Supplier<@Nullable ManagedDatabase>> managers = this.guard.completeStartup(this.beanFactory);
+		if (reactive.isPresent()
+				&& managers.values().stream().map(Supplier::get).anyMatch(FencingStartup::wouldFence)) {
+			throw unfenceable(reactive.get());
+		}
 		if (qualifiers.isEmpty()) {
 			return;
 		}
@@ -97,7 +106,6 @@ final class FencingStartup implements SmartInitializingSingleton {
 			for (String name : this.beanFactory.getBeanNamesForType(Redlock.class, false, false)) {
 				tellClient(this.beanFactory.getSingleton(name), this.mode);
 			}
-			UnprotectedStacks.checkCaches(this.beanFactory);
 		}
 		else if (this.mode == FencingMode.REQUIRED) {
 			throw noFencedManager(names);
@@ -112,6 +120,28 @@ final class FencingStartup implements SmartInitializingSingleton {
 			.log("Under exclusive locks, the transactions of {} {}", group, status.text()));
 	}
 
+	private static boolean wouldFence(@Nullable ManagedDatabase database) {
+		try {
+			if (database != null) {
+				database.open();
+			}
+			return database != null && database.openedTable() != null;
+		}
+		catch (FencingObstacle ex) {
+			return ex.kind() != FencingObstacle.Kind.UNSUPPORTED;
+		}
+	}
+
+	/** A blocking transaction finds only the locks of its thread. */
+	private static RuntimeException unfenceable(MethodDescription method) {
+		return method.unsupported(
+				"it is reactive or suspending, so the JDBC and JPA transactions of its work would not be fenced or rolled"
+						+ " back after a lost lock, and could lose updates",
+				"Move the lock annotation and @Transactional to a blocking method of another bean, and call that method in"
+						+ " withContext(Dispatchers.IO) or on Schedulers.boundedElastic(). If the lock protects no JDBC or"
+						+ " JPA data, set fenced = false (see Asynchronous and reactive code in the reference documentation)");
+	}
+
 	/** The manager of a parent context has the mode of that context. */
 	private boolean isFencedAsConfigured(ManagedDatabase database) {
 		return database.unfencedReason() == null && (this.mode != FencingMode.REQUIRED || database.requiresFencing());
@@ -123,9 +153,9 @@ final class FencingStartup implements SmartInitializingSingleton {
 				&& (this.mode == FencingMode.AUTOMATIC || beans(InMemoryNodes.class).length > 0))) {
 			return Set.of();
 		}
-		Set<String> qualifiers = this.needs.qualifiers();
+		Set<String> qualifiers = this.locks.fencedManagers();
 		if (this.mode == FencingMode.REQUIRED) {
-			qualifiers.add(FencingNeeds.DEFAULT_MANAGER);
+			qualifiers.add(DeclaredLocks.DEFAULT_MANAGER);
 			// Create the lazy or scoped default manager, so that it can be checked. If it
 			// has no
 			// database, another manager may have one.
@@ -134,7 +164,7 @@ final class FencingStartup implements SmartInitializingSingleton {
 				this.beanFactory.getBeansOfType(PlatformTransactionManager.class);
 			}
 		}
-		else if (qualifiers.contains(FencingNeeds.DEFAULT_MANAGER)) {
+		else if (qualifiers.contains(DeclaredLocks.DEFAULT_MANAGER)) {
 			createLazyDefaultManager();
 		}
 		return qualifiers;
@@ -156,7 +186,7 @@ final class FencingStartup implements SmartInitializingSingleton {
 	 */
 	private Map<String, FencingObstacle> open(Map<String, ManagedDatabase> databases, Set<String> qualifiers) {
 		List<DataSource> needed = new ArrayList<>();
-		if (qualifiers.contains(FencingNeeds.DEFAULT_MANAGER)) {
+		if (qualifiers.contains(DeclaredLocks.DEFAULT_MANAGER)) {
 			needed.addAll(defaultDataSource(databases));
 		}
 		databases.forEach((name, database) -> {

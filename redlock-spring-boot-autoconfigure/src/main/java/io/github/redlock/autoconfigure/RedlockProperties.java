@@ -370,9 +370,9 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 	/**
 	 * Properties for transactions under a lock.
 	 *
-	 * @param detectStaleReads Whether to reject updates of JPA entities that changed
-	 * between their loading and the acquisition of the lock, and to warn about code that
-	 * reads before it locks.
+	 * @param detectStaleReads Whether to bring the entities of a JPA session up to date
+	 * when a lock begins, to reject what cannot be updated, and to warn about a lock
+	 * inside a transaction.
 	 */
 	public record Transactions(@DefaultValue("true") boolean detectStaleReads) {
 	}

@@ -48,7 +48,7 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 			"org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection",
 			"org.springframework.integration.support.locks.DistributedLock", RedisConnectionFactory.class.getName(),
 			RedlockBoot3HealthAutoConfiguration.CONNECTION_DETAILS, FeignEncoderFailureAnalyzer.PAGEABLE,
-			UnprotectedStacks.ECLIPSE_LINK);
+			"org.mybatis.spring.SqlSessionHolder");
 
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {

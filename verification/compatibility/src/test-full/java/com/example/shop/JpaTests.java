@@ -11,7 +11,6 @@ import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.support.LogCapture;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -33,8 +32,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** Tests the detection of stale entities and the fencing table with each Hibernate version. */
+/** Tests the refusals around JPA and the fencing table with each Hibernate version. */
 class JpaTests {
 
 	private final DataSource dataSource = new DriverManagerDataSource("jdbc:h2:mem:jpa;DB_CLOSE_DELAY=-1");
@@ -48,12 +48,10 @@ class JpaTests {
 		.withBean(JpaTransactionManager.class, () -> new JpaTransactionManager());
 
 	@Test
-	void warnsOnlyAboutReactiveLock() {
-		assertThat(LogCapture.during(() -> this.runner.withBean(Sales.class).run((context) -> assertThat(context).hasNotFailed())))
-			.filteredOn((warning) -> warning.contains("is reactive or suspending"))
-			.singleElement()
-			.asString()
-			.contains("Sales.sellReactively()");
+	void refusesReactiveLock() {
+		this.runner.withBean(Sales.class)
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContainingAll("Sales.sellReactively()", "is reactive or suspending"));
 	}
 
 	@Test
@@ -71,13 +69,15 @@ class JpaTests {
 		assertThatExceptionOfType(OptimisticLockingFailureException.class)
 			.isThrownBy(() -> transaction.executeWithoutResult((status) -> {
 				Item managed = entities.find(Item.class, 1L);
+				managed.sold++;
 				this.jdbc.update("UPDATE item SET sold = 9");
 				redlock.run("item", (lock) -> managed.sold++);
 			}));
 		Item current = entities.find(Item.class, 1L);
 		current.sold++;
-		redlock.run("item", (lock) -> transaction.execute((status) -> entities.merge(current)));
-		assertThat(this.jdbc.queryForObject("SELECT sold FROM item", Long.class)).isEqualTo(6);
+		assertThatIllegalStateException()
+			.isThrownBy(() -> redlock.run("item", (lock) -> transaction.execute((status) -> entities.merge(current))));
+		assertThat(this.jdbc.queryForObject("SELECT sold FROM item", Long.class)).isEqualTo(5);
 	}
 
 	private LocalContainerEntityManagerFactoryBean entityManagerFactory() {

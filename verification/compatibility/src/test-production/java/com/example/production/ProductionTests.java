@@ -78,7 +78,7 @@ class ProductionTests {
 		}
 		return new SpringApplicationBuilder(ProductionApplication.class).properties(nodes)
 			.properties("lock-early=" + lockEarly, "spring.data.redis.port=" + redis.port(), "server.port=0",
-					"spring.security.user.password=secret", "spring.jpa.open-in-view=false",
+					"spring.security.user.password=secret",
 					"management.endpoints.web.exposure.include=*",
 					"management.tracing.sampling.probability=1")
 			.registerShutdownHook(false)

@@ -56,7 +56,8 @@ class ProceedPolicyTests {
 		.withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class, RedlockAutoConfiguration.class,
 				DistributedLockAutoConfiguration.class, RedlockMetricsAutoConfiguration.class))
 		.withUserConfiguration(Transactions.class)
-		.withPropertyValues("redlock.mode=in-memory", "redlock.wait-time=0")
+		// With fencing, the reactive method would fail the startup.
+		.withPropertyValues("redlock.mode=in-memory", "redlock.wait-time=0", "redlock.fencing.jdbc.enabled=false")
 		.withBean(MeterRegistry.class, () -> this.meters)
 		.withBean(PlatformTransactionManager.class,
 				() -> new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:proceed;DB_CLOSE_DELAY=-1")));
@@ -130,7 +131,7 @@ class ProceedPolicyTests {
 	@Test
 	void fencingTableRequiresAnExemption() {
 		ApplicationContextRunner fencing = this.runner.withPropertyValues("redlock.fencing.jdbc.enabled=true");
-		fencing.withBean(Cache.class)
+		fencing.withBean(Fenced.class)
 			.run((context) -> assertThat(context).getFailure().hasMessageContaining("bypass the fencing table"));
 		fencing.withBean(Exempt.class).run((context) -> assertThat(context).hasNotFailed());
 	}
@@ -167,6 +168,14 @@ class ProceedPolicyTests {
 	@Configuration(proxyBeanMethods = false)
 	@EnableTransactionManagement
 	static class Transactions {
+
+	}
+
+	static class Fenced {
+
+		@DistributedLock(onNoQuorum = LockFailurePolicy.PROCEED)
+		public void run() {
+		}
 
 	}
 

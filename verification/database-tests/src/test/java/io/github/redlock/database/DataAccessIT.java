@@ -50,7 +50,6 @@ import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -263,28 +262,6 @@ class DataAccessIT {
 				}));
 			}
 			assertThat(this.admin.queryForList("SELECT * FROM redlock_fence")).hasSize(1);
-		}
-
-		@Test
-		void sessionCacheOfEarlierReadIsReported() {
-			TransactionTemplate transaction = new TransactionTemplate(
-					this.context.getBean(PlatformTransactionManager.class));
-			transaction.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
-			Sales sales = myBatis();
-			assertThat(LogCapture.during(() -> transaction.executeWithoutResult((status) -> {
-				sales.reader.getAsLong();
-				sellAsSuccessor(sales);
-				stock().locked(sales::sell);
-			}))).singleElement().asString().contains("inside a running transaction", "MyBatis");
-			assertThat(sold()).isOne();
-		}
-
-		@Test
-		void releaseOfHandleBeforeCommitIsReported() {
-			assertThat(LogCapture.during(() -> stock().transaction(() -> this.redlock.acquire("item").close())))
-				.singleElement()
-				.asString()
-				.contains("released inside a read-write transaction");
 		}
 
 		@ParameterizedTest

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 
+import javax.sql.DataSource;
+
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
@@ -20,12 +22,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mybatis.spring.SqlSessionFactoryBean;
+import org.mybatis.spring.SqlSessionTemplate;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -163,8 +169,27 @@ class JdbcIT {
 			Runnable call = () -> stock().transaction(() -> stock().exempt(stock()::sell));
 			assertThat(LogCapture.during(call)).singleElement()
 				.asString()
-				.contains("Stock.exempt(Runnable)", "[item]", "MyBatis", "before the transaction begins", "@Version");
+				.contains("Stock.exempt(Runnable)", "[item]", "before the transaction begins", "@Version");
 			assertThat(LogCapture.during(call)).isEmpty();
+		}
+
+		@Test
+		void lockInsideTransactionClearsSessionCacheOfMyBatis() throws Exception {
+			SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
+			factory.setDataSource(this.context.getBean(DataSource.class));
+			SqlSessionTemplate sessions = new SqlSessionTemplate(factory.getObject());
+			sessions.getConfiguration().addMapper(DataAccessIT.ItemMapper.class);
+			DataAccessIT.ItemMapper mapper = sessions.getMapper(DataAccessIT.ItemMapper.class);
+			TransactionTemplate transaction = new TransactionTemplate(
+					this.context.getBean(PlatformTransactionManager.class));
+			transaction.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
+			LogCapture.during(() -> transaction.executeWithoutResult((status) -> {
+				mapper.read();
+				this.admin.update("UPDATE item SET sold = 1");
+				assertThat(mapper.read()).as("the cached result").isZero();
+				stock().locked(() -> mapper.write(mapper.read() + 1));
+			}));
+			assertThat(sold()).isEqualTo(2);
 		}
 
 		@Test

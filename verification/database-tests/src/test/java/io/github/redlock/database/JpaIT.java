@@ -44,15 +44,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -67,7 +64,6 @@ import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.StringUtils;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
@@ -246,12 +242,6 @@ class JpaIT {
 		}
 
 		@DistributedLock("item")
-		@Transactional
-		public void buyUncontended() {
-			buy();
-		}
-
-		@DistributedLock("item")
 		public void buy(Item detached) {
 			detached.sold++;
 			this.items.save(detached);
@@ -323,28 +313,13 @@ class JpaIT {
 			}
 		}
 
-		private static void assertConflict(Runnable call) {
-			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(call::run)
-				.withMessageContainingAll("JpaIT$", "[item]", "under the lock");
-		}
-
 		@Test
-		void everySuccessfulRequestIsRecorded() {
+		void everyRequestSucceedsAndIsRecorded() {
 			RestClient client = RestClient
 				.create("http://127.0.0.1:" + this.context.getEnvironment().getProperty("local.server.port"));
 			int purchases = callConcurrently(() -> client.post().uri("/purchases").retrieve().toBodilessEntity(),
 					HttpClientErrorException.Conflict.class);
-			assertThat(sold()).isPositive().isEqualTo(purchases);
-		}
-
-		@Test
-		void rejectsUpdateOfEntityThatChangedBeforeLock() {
-			inView((entities) -> {
-				item();
-				sellElsewhere();
-				assertConflict(shop()::buy);
-			});
-			assertThat(sold()).isOne();
+			assertThat(sold()).isEqualTo(purchases).isEqualTo(60);
 		}
 
 		@Test
@@ -361,23 +336,13 @@ class JpaIT {
 		}
 
 		@Test
-		void rejectsUpdateOfStaleEntityAfterLockedMethodHasReturned() {
+		void updatesEntityInCallersTransaction() {
 			// Start without a snapshot, which would hide the change.
 			inView((entities) -> {
 				item();
 				sellElsewhere();
-				assertConflict(() -> stock().transaction(shop()::buy));
+				stock().transaction(shop()::buy);
 			});
-			assertThat(sold()).isOne();
-		}
-
-		@Test
-		void warnsOnceAboutDetachedEntityThatWasNotLoadedUnderLock() {
-			Runnable call = () -> shop().buy(item());
-			assertThat(LogCapture.during(call)).singleElement()
-				.asString()
-				.contains("Shop.buy(Item)", "JpaIT$Item", "load the entity under the lock", "@Version");
-			assertThat(LogCapture.during(call)).isEmpty();
 			assertThat(sold()).isEqualTo(2);
 		}
 
@@ -389,27 +354,17 @@ class JpaIT {
 		}
 
 		@Test
-		void rejectsUpdateOfEntityThatChangedBetweenTwoLocks() {
-			inView((entities) -> {
-				shop().buy();
+		void updatesEntityThatWasLoadedUnderOuterLockOnly() {
+			inView((entities) -> this.redlock.run("job", (job) -> {
+				item();
 				sellElsewhere();
-				assertConflict(shop()::buy);
-			});
+				shop().buy();
+			}));
 			assertThat(sold()).isEqualTo(2);
 		}
 
 		@Test
-		void rejectsUpdateOfEntityThatWasLoadedUnderOuterLockOnly() {
-			inView((entities) -> this.redlock.run("job", (job) -> {
-				item();
-				sellElsewhere();
-				assertConflict(shop()::buy);
-			}));
-			assertThat(sold()).isOne();
-		}
-
-		@Test
-		void rejectsUpdateOfEntityThatWasLoadedUnderEarlierKeptLocks() {
+		void updatesEntityThatWasLoadedUnderEarlierKeptLocks() {
 			inView((entities) -> {
 				Lock first = this.redlock.getLock("first");
 				first.lock();
@@ -418,25 +373,12 @@ class JpaIT {
 				// Load before the transaction, whose snapshot would hide the change.
 				item();
 				sellElsewhere();
-				assertConflict(() -> stock().transaction(() -> {
+				stock().transaction(() -> {
 					second.unlock();
 					first.unlock();
 					shop().buy();
-				}));
+				});
 			});
-			assertThat(sold()).isOne();
-		}
-
-		@Test
-		void warnsOncePerMethodWithoutConflict() {
-			Consumer<EntityManager> request = (entities) -> {
-				item();
-				shop().buyUncontended();
-			};
-			assertThat(inView(request)).singleElement()
-				.asString()
-				.contains("Shop.buyUncontended()", "JpaIT$Item", "[item]", "open-in-view=false", "connection pool");
-			assertThat(inView(request)).isEmpty();
 			assertThat(sold()).isEqualTo(2);
 		}
 
@@ -484,24 +426,21 @@ class JpaIT {
 				invoice.item = entities.getReference(Item.class, 1L);
 				stock().transaction(() -> entities.persist(invoice));
 				stock().locked(() -> invoice.reminders++);
-				entities.detach(invoice);
-				stock().locked(() -> {
-					invoice.reminders++;
-					entities.merge(invoice);
-				});
+				stock().locked(() -> invoice.reminders++);
 			});
 			assertThat(this.admin.queryForObject("SELECT reminders FROM invoice", Long.class)).isEqualTo(2);
 		}
 
 		@ParameterizedTest
 		@ValueSource(strings = { "amount = 1.02", "code = 'B'", "item_id = 1", "created = '2026-01-01 00:00:02'" })
-		void detectsChangeOfAnyAttribute(String change) {
+		void keepsChangeOfAnyAttribute(String change) {
 			this.context.getBean(Invoices.class).save(new Invoice());
 			inView((entities) -> {
 				Invoice invoice = entities.find(Invoice.class, 1L);
 				this.admin.execute("UPDATE invoice SET " + change);
-				assertConflict(() -> stock().locked(() -> invoice.reminders++));
+				stock().locked(() -> invoice.reminders++);
 			});
+			assertThat(this.admin.queryForList("SELECT id FROM invoice WHERE reminders = 1 AND " + change)).hasSize(1);
 		}
 
 		@Test
@@ -511,8 +450,9 @@ class JpaIT {
 				stock().transaction(() -> entities.persist(line));
 				stock().locked(() -> line.quantity++);
 				this.admin.execute("UPDATE line SET amount = 2");
-				assertConflict(() -> stock().locked(() -> line.quantity++));
+				stock().locked(() -> line.quantity++);
 			});
+			assertThat(this.admin.queryForList("SELECT * FROM line WHERE quantity = 2 AND amount = 2")).hasSize(1);
 		}
 
 		@Test
@@ -528,41 +468,18 @@ class JpaIT {
 		}
 
 		@Test
-		void changeOfLoadedValueIsNotMistakenForRounding() {
-			inView((entities) -> stock().transaction(() -> entities.persist(new Shipment())));
-			inView((entities) -> {
-				Shipment shipment = entities.find(Shipment.class, 1L);
-				this.admin.execute("UPDATE shipment SET weight = 10.3");
-				assertConflict(() -> stock().locked(() -> shipment.weight++));
-			});
-		}
-
-		@Test
-		void checksEachPartialUpdateUnderLock() {
+		void updatesEntityAfterPartialUpdateBeforeLock() {
 			inView((entities) -> {
 				Shipment shipment = new Shipment();
 				stock().transaction(() -> entities.persist(shipment));
 				this.admin.execute("UPDATE shipment SET parcels = 1");
-				assertConflict(() -> stock().locked(() -> {
-					shipment.status = "packed";
-					entities.flush();
-					shipment.parcels++;
-				}));
-			});
-		}
-
-		@Test
-		void checksEntityAfterPartialUpdateBeforeLock() {
-			inView((entities) -> {
-				Shipment shipment = new Shipment();
-				stock().transaction(() -> entities.persist(shipment));
-				this.admin.execute("UPDATE shipment SET parcels = 1");
-				assertConflict(() -> stock().transaction(() -> {
+				stock().transaction(() -> {
 					shipment.status = "packed";
 					entities.flush();
 					stock().locked(() -> shipment.parcels++);
-				}));
+				});
 			});
+			assertThat(this.admin.queryForObject("SELECT parcels FROM shipment", Long.class)).isEqualTo(2);
 		}
 
 		@Test
@@ -635,15 +552,6 @@ class JpaIT {
 			}
 		}
 
-		@ParameterizedTest
-		@ValueSource(booleans = { false, true })
-		@ExtendWith(OutputCaptureExtension.class)
-		void warnsAtStartupIfFencingTableIsUsedWithOpenInView(boolean openInView, CapturedOutput output) {
-			run(application().properties(FENCED).properties("spring.jpa.open-in-view=" + openInView)).close();
-			assertThat(StringUtils.countOccurrencesOf(output.getAll(), "open-in-view are both enabled"))
-				.isEqualTo(openInView ? 1 : 0);
-		}
-
 		@Test
 		void otherSpellingsEnableDetectionAndFencing() {
 			try (ConfigurableApplicationContext other = run(application().web(WebApplicationType.NONE)
@@ -651,7 +559,9 @@ class JpaIT {
 						"redlock.fencing.jdbc.initialize-schema=always"))) {
 				this.admin.execute("DELETE FROM redlock_fence");
 				Item stale = other.getBean(Items.class).findById(1L).orElseThrow();
-				assertThat(LogCapture.during(() -> other.getBean(Shop.class).buy(stale))).hasSize(1);
+				assertThatExceptionOfType(DataAccessException.class)
+					.isThrownBy(() -> other.getBean(Shop.class).buy(stale));
+				other.getBean(Shop.class).buy();
 				assertThat(this.admin.queryForList("SELECT token FROM redlock_fence")).hasSize(1);
 			}
 		}

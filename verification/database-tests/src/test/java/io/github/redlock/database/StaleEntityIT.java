@@ -10,12 +10,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
 import io.github.redlock.support.LogCapture;
 import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.CascadeType;
@@ -40,9 +39,6 @@ import jakarta.persistence.Version;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
-import org.hibernate.annotations.Any;
-import org.hibernate.annotations.AnyDiscriminatorValue;
-import org.hibernate.annotations.AnyKeyJavaClass;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Immutable;
 import org.hibernate.stat.Statistics;
@@ -59,6 +55,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Import;
+import org.springframework.dao.InvalidDataAccessApiUsageException;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.data.jpa.repository.JpaRepository;
 import org.springframework.data.jpa.repository.Modifying;
@@ -69,14 +66,15 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Named.named;
 
 /**
- * Tests which updates the check for stale entities rejects, which it misses, and that it
- * leaves correct code alone. A second connection plays the previous holder. Transactions
- * read committed data, so that only this check can find a conflict.
+ * Tests that a lock brings older entities up to date, fails where it cannot, and leaves
+ * correct code alone. A second connection plays the previous holder. Transactions read
+ * committed data, so that the fencing table finds no conflict. {@code OpenInViewTests}
+ * covers the mappings with generated programs.
  */
 class StaleEntityIT {
 
@@ -87,9 +85,7 @@ class StaleEntityIT {
 
 	}
 
-	/** Hibernate ignores an inherited {@code @DynamicUpdate}. */
 	@MappedSuperclass
-	@DynamicUpdate
 	static class Identified {
 
 		@Id
@@ -246,23 +242,6 @@ class StaleEntityIT {
 
 	}
 
-	@Entity(name = "remark")
-	static class Remark {
-
-		@Id
-		long id;
-
-		long likes;
-
-		@Any
-		@AnyKeyJavaClass(Long.class)
-		@AnyDiscriminatorValue(discriminator = "account", entity = Account.class)
-		@Column(name = "kind")
-		@JoinColumn(name = "subject_id")
-		Object subject;
-
-	}
-
 	@Entity(name = "post")
 	@DynamicUpdate
 	static class Post {
@@ -309,9 +288,8 @@ class StaleEntityIT {
 					"CREATE TABLE rate (id BIGINT PRIMARY KEY, amount BIGINT)",
 					"CREATE TABLE stamped (id BIGINT PRIMARY KEY, state INT, revision BIGINT, email VARCHAR(20))",
 					"CREATE TABLE post (id BIGINT PRIMARY KEY, views BIGINT, likes BIGINT)");
-			this.admin.batchUpdate(trigger());
+			Stream.of(trigger()).forEach(this.admin::execute);
 			return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-				.properties(FENCED)
 				.properties(WITHOUT_R2DBC, "spring.jpa.hibernate.ddl-auto=none",
 						"spring.jpa.properties.hibernate.generate_statistics=true",
 						"spring.datasource.hikari.transaction-isolation=TRANSACTION_READ_COMMITTED");
@@ -402,8 +380,11 @@ class StaleEntityIT {
 
 		@ParameterizedTest
 		@MethodSource("stale")
-		void rejectsStaleUpdate(Runnable code) {
-			assertRejected(code);
+		void keepsUpdateOfPreviousHolder(Runnable code) {
+			LogCapture.during(code);
+			assertThat(this.admin.queryForObject("SELECT COUNT(*) FROM account, purchase, profile"
+					+ " WHERE account.id = 1 AND (balance >= 10 OR total = 11 OR visits = 1)", Long.class))
+				.isOne();
 		}
 
 		Stream<Named<Runnable>> correct() {
@@ -472,15 +453,12 @@ class StaleEntityIT {
 						Account proxy = entities().getReference(Account.class, 2L);
 						deposit(1);
 						note(Hibernate.isInitialized(proxy));
-					})), named("read-only and immutable entities", inRequest(() -> {
+					})), named("changed read-only entity", inRequest(() -> {
 						Account account = account(2);
 						entities().unwrap(Session.class).setReadOnly(account, true);
 						account.name = "masked";
-						Rate rate = entities().find(Rate.class, 1L);
-						other("UPDATE rate SET amount = 9");
 						deposit(1);
 						note(account.name);
-						note(rate.amount);
 					})), named("@Version conflict", inRequest(() -> editAfterOther(entities().find(Doc.class, 1L)))),
 					named("@Version conflict of a child",
 							inRequest(() -> editAfterOther(entities().find(Folder.class, 1L).docs.get(0)))),
@@ -496,12 +474,46 @@ class StaleEntityIT {
 						account(2).events.add("viewed");
 						deposit(1);
 						note(account(2).events);
-					})), named("attribute that @PostLoad sets, after the row changed", inRequest(() -> {
-						account(2).events.add("viewed");
-						other("UPDATE account SET balance = 5 WHERE id = 2");
-						deposit(1);
-						note(account(2).events);
-					})), named("trigger and converter in the same transaction", inTransaction(() -> {
+					})), named("plain SQL on the row of an entity", inRequest(() -> {
+						account(1);
+						lock(() -> {
+							account(1).name = "new";
+							accounts().setBalance(7);
+							account(1).balance++;
+						});
+					})), named("plain SQL on a written row before an inner lock", () -> lock(() -> {
+						account(1).name = "new";
+						accounts().setBalance(7);
+						account(1).balance++;
+						deposit(2);
+					})), named("mapped copy", () -> {
+						account(1);
+						lock(() -> {
+							Account copy = new Account();
+							copy.id = 1;
+							copy.balance = account(1).balance;
+							incrementAndSave(copy);
+						});
+					}), named("detached entity with a version", () -> {
+						Doc doc = entities().find(Doc.class, 1L);
+						doc.content = "new";
+						lock(() -> entities().merge(doc));
+					}),
+					named("detached entity that was loaded under the lock",
+							() -> lockOnly(() -> incrementAndSave(account(1)))),
+					named("detached entity that was loaded under an outer lock", () -> lockOnly("job", () -> {
+						Account account = account(1);
+						lock(() -> incrementAndSave(account));
+					})), named("save after the session was cleared under the lock", inRequest(() -> {
+						Account account = account(1);
+						lock(() -> {
+							entities().clear();
+							incrementAndSave(account);
+						});
+					})), named("deletion of a detached entity", () -> {
+						Account account = account(1);
+						lock(() -> accounts().delete(account));
+					}), named("trigger and converter in the same transaction", inTransaction(() -> {
 						Stamped stamped = new Stamped();
 						entities().persist(stamped);
 						entities().flush();
@@ -532,91 +544,118 @@ class StaleEntityIT {
 			assertThat(outcome(code)).isEqualTo(expected);
 		}
 
-		/** These two correct cases cannot be told from a conflict. */
-		@ParameterizedTest
-		@ValueSource(booleans = { false, true })
-		void rejectsRowThatTriggerOrConverterChangedInEarlierTransaction(boolean converted) {
+		@Test
+		void takesValuesOfTriggerAndConverterFromEarlierTransaction() {
 			Stamped stamped = new Stamped();
-			stamped.email = converted ? "Ann" : "ann";
-			stamped.revision = converted ? 1 : 0;
-			assertRejected(inRequest(() -> {
+			inRequest(() -> {
 				transaction(() -> entities().persist(stamped));
 				lock(() -> stamped.state++);
-			}));
-		}
-
-		@Test
-		void reportsDetachedEntityButMergesIt() {
-			Account account = account(1);
-			otherAdds10();
-			assertThat(LogCapture.during(() -> this.redlock.run("item", (lock) -> incrementAndSave(account))))
-				.singleElement()
-				.asString()
-				.contains("@Version");
-			assertThat(balance()).isOne();
-		}
-
-		Stream<Named<Consumer<Account>>> missed() {
-			return Stream.of(named("@Modifying query", (stale) -> lock(() -> accounts().setBalance(stale.balance + 1))),
-					named("value that the entity already has", (stale) -> lock(() -> stale.balance = 0)),
-					named("deletion", (stale) -> lock(() -> entities().remove(stale))), named("handle", (stale) -> {
-						try (LockHandle lock = this.redlock.acquire("item")) {
-							transaction(() -> {
-								lock.fenceTransaction();
-								stale.balance++;
-							});
-						}
-					}));
+			}).run();
+			assertThat(this.admin.queryForMap("SELECT state, email FROM stamped").values()).containsExactly(1,
+					"ann@example.com");
+			assertThat(stamped.email).isEqualTo("ann@example.com");
 		}
 
 		@ParameterizedTest
-		@MethodSource("missed")
-		void missesOtherUseOfStaleEntity(Consumer<Account> code) {
-			assertThatNoException().isThrownBy(inRequest(() -> {
+		@ValueSource(booleans = { false, true })
+		void refusesToSaveEntityThatAnotherSessionLoadedBeforeLock(boolean foundAgain) {
+			Account account = account(1);
+			assertThatExceptionOfType(InvalidDataAccessApiUsageException.class).isThrownBy(() -> lock(() -> {
+				if (foundAgain) {
+					account(1);
+				}
+				incrementAndSave(account);
+			})).withMessageContainingAll("StaleEntityIT$Account", "[item]", "Pass its ID", "@Version");
+			assertThat(balance()).isZero();
+		}
+
+		@Test
+		void conflictPreventsCommitEvenIfItIsCaught() {
+			assertRejected(inTransaction(() -> {
+				Post post = entities().find(Post.class, 1L);
+				post.likes++;
+				other("UPDATE post SET likes = 1");
+				assertRejected(() -> lockOnly(() -> fail("The work has run")), "'likes'");
+			}), "both in the database and by the application");
+		}
+
+		@Test
+		void searchForDeletedRowFails() {
+			assertRejected(inRequest(() -> {
+				account(1);
+				other("DELETE FROM account WHERE id = 1");
+				deposit(1);
+			}), "has since been deleted");
+		}
+
+		@Test
+		void updatesReadOnlyAndImmutableEntities() {
+			inRequest(() -> {
+				Account account = account(1);
+				entities().unwrap(Session.class).setReadOnly(account, true);
+				Rate rate = entities().find(Rate.class, 1L);
+				otherAdds10();
+				other("UPDATE rate SET amount = 9");
+				lock(() -> assertThat(List.of(account.balance, rate.amount)).containsExactly(10L, 9L));
+			}).run();
+		}
+
+		@Test
+		void updatesSecondTableOfRowThatTransactionHasWritten() {
+			LogCapture.during(inTransaction(() -> {
+				member().name = "new";
+				entities().flush();
+				other("UPDATE profile SET visits = 5");
+				lock(() -> member().visits++);
+			}));
+			assertThat(this.admin.queryForObject("SELECT visits FROM profile", Long.class)).isEqualTo(6);
+		}
+
+		@Test
+		void transactionSeesCommitThatFollowsBeginningOfLock() {
+			inRequest(() -> lockOnly(() -> {
+				Account account = account(1);
+				// A former holder can commit until this holder has stored its token.
+				otherAdds10();
+				transaction(() -> account.balance++);
+			})).run();
+			assertThat(balance()).isEqualTo(11);
+		}
+
+		@Test
+		void permitAndLockThatProtectsNoDataReadNothing() {
+			LockOptions noData = LockOptions.builder().fenced(false).releaseAfterTransaction(false).build();
+			inRequest(() -> {
 				Account account = account(1);
 				otherAdds10();
-				code.accept(account);
-			})::run);
-		}
-
-		@Test
-		void skipsEntityWithAnyReference() {
-			this.admin.batchUpdate(
-					"CREATE TABLE remark (id BIGINT PRIMARY KEY, likes BIGINT, kind VARCHAR(9), subject_id BIGINT)",
-					"INSERT INTO remark VALUES (1, 0, 'account', 1)");
-			LogCapture.during(inRequest(() -> {
-				Remark remark = entities().find(Remark.class, 1L);
-				lock(() -> remark.likes++);
-			}));
-			assertThat(this.admin.queryForObject("SELECT likes FROM remark", Long.class)).isOne();
-		}
-
-		@Test
-		void missesStaleCollection() {
-			inRequest(() -> {
-				Hibernate.initialize(purchase().positions);
-				other("INSERT INTO purchase_position VALUES (3, 1, 1)");
-				lock(() -> purchase().add(purchase().positions.size() + 10));
+				this.redlock.run("token", noData, LockHandle::ensureValid);
+				this.redlock.run("partner", LockOptions.builder().permits(2).build(), LockHandle::ensureValid);
+				assertThat(account.balance).isZero();
 			}).run();
-			assertThat(this.admin.queryForList("SELECT id FROM purchase_position", Long.class)).contains(12L);
 		}
 
 		@Test
-		void loopOfLockedCallsCostsNoAdditionalQueries() {
+		void lockReadsEachRowOnceAndEmptySessionNotAtAll() {
 			addAccounts(50);
+			Stock stock = this.context.getBean(Stock.class);
 			Statistics statistics = this.context.getBean(EntityManagerFactory.class)
 				.unwrap(SessionFactory.class)
 				.getStatistics();
-			statistics.clear();
-			assertThat(LogCapture.during(inRequest(() -> LongStream.rangeClosed(1, 50).forEach(this::deposit))))
-				.isEmpty();
-			assertThat(statistics.getPrepareStatementCount()).isEqualTo(100);
+			inRequest(() -> {
+				statistics.clear();
+				stock.locked(accounts()::findAll);
+				assertThat(statistics.getPrepareStatementCount()).isOne();
+				statistics.clear();
+				stock.locked(() -> stock.locked(() -> account(1)));
+				assertThat(statistics.getPrepareStatementCount()).isOne();
+				assertThat(statistics.getEntityLoadCount()).isEqualTo(50);
+			}).run();
 		}
 
-		private void assertRejected(Runnable code) {
+		private static void assertRejected(Runnable code, String reason) {
 			LogCapture
 				.during(() -> assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(code::run)
-					.withMessageContainingAll("Load the entity under the lock", "@Version", "refresh()"));
+					.withMessageContainingAll("was loaded before the lock", reason));
 		}
 
 		/** Return the notes, the exception and the rows that the code leaves behind. */
@@ -725,6 +764,16 @@ class StaleEntityIT {
 
 		private Member member() {
 			return entities().find(Member.class, 1L);
+		}
+
+	}
+
+	@Nested
+	class H2 extends Contract implements OnDatabase.H2 {
+
+		@Override
+		String[] trigger() {
+			return new String[0];
 		}
 
 	}

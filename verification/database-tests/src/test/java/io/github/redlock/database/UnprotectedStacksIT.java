@@ -12,9 +12,12 @@ import ch.qos.logback.classic.Level;
 import com.baomidou.dynamic.datasource.annotation.DSTransactional;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
-import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.LogCapture;
+import jakarta.persistence.Cacheable;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
 import jakarta.persistence.SharedCacheMode;
+import jakarta.persistence.Version;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +32,7 @@ import org.springframework.orm.jpa.vendor.EclipseLinkJpaVendorAdapter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests the startup warnings about database libraries that can lose updates. */
+/** Tests the startup checks of database libraries that can lose updates. */
 class UnprotectedStacksIT {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -51,21 +54,66 @@ class UnprotectedStacksIT {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "true, UNSPECIFIED, true, 1", "true, NONE, true, 0", "true, UNSPECIFIED, false, 0",
-			"false, UNSPECIFIED, true, 0" })
-	void warnsOnlyIfSharedCacheOfEclipseLinkIsUsedWithFencingTable(boolean table, SharedCacheMode mode, String shared,
-			int expected) {
-		try (DatabaseServer database = DatabaseServer.h2()) {
+	@CsvSource({ "UNSPECIFIED, false, shared cache contains", "NONE, true, open-in-view=false" })
+	void refusesEclipseLinkIfEntityWithoutVersionCanBeOutdated(SharedCacheMode mode, boolean openInView,
+			String reason) {
+		ApplicationContextRunner runner = eclipseLink(Unversioned.class, mode, openInView);
+		assertThat(DefaultApplications.startupFailure(runner.withBean(WiringIT.Shop.class))).contains(reason,
+				"$Unversioned", "@Version");
+		assertStarts(runner);
+		assertStarts(runner.withBean(WiringIT.Shop.class)
+			.withPropertyValues("redlock.transactions.detect-stale-reads=false"));
+	}
+
+	@Test
+	void acceptsEclipseLinkIfEachEntityHasVersionOrIsNeverOutdated() {
+		assertStarts(eclipseLink(Versioned.class, SharedCacheMode.UNSPECIFIED, true).withBean(WiringIT.Shop.class));
+		assertStarts(eclipseLink(Unversioned.class, SharedCacheMode.NONE, false).withBean(WiringIT.Shop.class));
+		assertStarts(eclipseLink(Uncached.class, SharedCacheMode.UNSPECIFIED, false).withBean(WiringIT.Shop.class));
+	}
+
+	private static void assertStarts(ApplicationContextRunner runner) {
+		runner.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	private ApplicationContextRunner eclipseLink(Class<?> entity, SharedCacheMode mode, boolean openInView) {
+		return this.runner.withBean(LocalContainerEntityManagerFactoryBean.class, () -> {
 			LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
-			factory.setDataSource(database.jdbc().getDataSource());
+			factory.setDataSource(DefaultApplications.embeddedDatabase());
 			factory.setJpaVendorAdapter(new EclipseLinkJpaVendorAdapter());
-			factory.setManagedTypes(PersistenceManagedTypes.of());
+			factory.setManagedTypes(PersistenceManagedTypes.of(entity.getName()));
 			factory.setSharedCacheMode(mode);
-			factory
-				.setJpaPropertyMap(Map.of("eclipselink.weaving", "false", "eclipselink.cache.shared.default", shared));
-			assertThat(warnings(this.runner.withBean(LocalContainerEntityManagerFactoryBean.class, () -> factory)
-				.withPropertyValues("redlock.fencing.jdbc.enabled=" + table))).hasSize(expected);
-		}
+			factory.setJpaPropertyMap(Map.of("eclipselink.weaving", "false"));
+			return factory;
+		}).withBean(openInView ? "openEntityManagerInViewInterceptor" : "other", Object.class);
+	}
+
+	@Entity(name = "unversioned")
+	static class Unversioned {
+
+		@Id
+		long id;
+
+	}
+
+	@Entity(name = "uncached")
+	@Cacheable(false)
+	static class Uncached {
+
+		@Id
+		long id;
+
+	}
+
+	@Entity(name = "versioned")
+	static class Versioned {
+
+		@Id
+		long id;
+
+		@Version
+		long version;
+
 	}
 
 	static class Orders {

@@ -159,6 +159,7 @@ final class Analysis {
 		this.handles.remove(resource);
 		noteIf(this.current.holds(resource) || this.current.undone.contains(resource),
 				Trait.HANDLE_RELEASED_BEFORE_COMMIT);
+		noteIf(this.current.isWritable() && !this.current.holds(resource), Trait.HANDLE_RELEASED_WITHOUT_ROW);
 	}
 
 	/** A handle is not reentrant, so it would compete with the program's other locks. */

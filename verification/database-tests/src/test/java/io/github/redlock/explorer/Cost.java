@@ -37,6 +37,11 @@ enum Cost {
 	REFUSAL,
 
 	/**
+	 * Nothing keeps the next holder of a closed handle from reading before the commit.
+	 */
+	EXPOSED_BY_HANDLE,
+
+	/**
 	 * The snapshot lacks the opponent's commit. It was taken before the lock or, on
 	 * PostgreSQL and H2, before the wait for a former holder. After a lost key, that
 	 * holder can also commit while the library fences another resource first.
@@ -108,6 +113,8 @@ enum Cost {
 			// An earlier error can skip the block that would have unlocked the lock.
 			case REFUSAL -> (actor.has(Trait.LOCK_FROM_SUSPENSION) || followsError)
 					&& is(error, IllegalStateException.class, "while this transaction was suspended");
+			case EXPOSED_BY_HANDLE -> (actor.has(Trait.HANDLE_RELEASED_WITHOUT_ROW) || followsError)
+					&& is(error, IllegalStateException.class, "was released inside this transaction");
 			case STALE_SNAPSHOT ->
 				stale && !run.scenario.isAlone() && (actor.has(Trait.LOCK_INSIDE_TRANSACTION) || snapshotPrecedesRow);
 			case OWN_INNER_COMMIT -> stale && actor.has(Trait.LOCK_AFTER_INNER_COMMIT);

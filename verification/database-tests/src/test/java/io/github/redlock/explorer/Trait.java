@@ -35,6 +35,9 @@ enum Trait {
 	/** A transaction resumes under a lease that it has not stored a token for. */
 	LEASE_FROM_SUSPENSION,
 
+	/** A handle is closed inside a transaction that has not stored its token. */
+	HANDLE_RELEASED_WITHOUT_ROW,
+
 	/** A transaction stores a token after it has begun, so it may already have read. */
 	LOCK_INSIDE_TRANSACTION,
 

@@ -7,6 +7,7 @@ package io.github.redlock.protection;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.locks.Lock;
@@ -84,25 +85,31 @@ enum Holder {
 		this.method = method;
 	}
 
+	boolean isReactive() {
+		return EnumSet.range(MONO, RXJAVA).contains(this);
+	}
+
 	/** Subscribe to the work under the lock, and wait until both have ended. */
 	void run(BeanFactory beans, Mono<Long> work) {
 		Redlock redlock = beans.getBean(Redlock.class);
 		Methods methods = beans.getBean(Methods.class);
-		LockedCoroutines.Caller kotlin = new LockedCoroutines.Caller(beans.getBean(LockedCoroutines.class));
+		ReactiveMethods reactive = isReactive() ? beans.getBean(ReactiveMethods.class) : null;
+		LockedCoroutines.Caller kotlin = isReactive()
+				? new LockedCoroutines.Caller(beans.getBean(LockedCoroutines.class)) : null;
 		Mono<Long> elsewhere = work.subscribeOn(Schedulers.boundedElastic());
 		Runnable call = switch (this) {
 			case BLOCKING -> () -> methods.blocking(work);
 			case ASYNC -> () -> methods.async(work).join();
 			case FUTURE_BODY -> () -> methods.future(work).join();
 			case FUTURE_STAGE -> () -> methods.future(elsewhere).join();
-			case MONO -> () -> methods.mono(work).block();
-			case FLUX -> () -> methods.flux(work).blockLast();
-			case PUBLISHER -> () -> Flux.from(methods.publisher(work)).blockLast();
+			case MONO -> () -> reactive.mono(work).block();
+			case FLUX -> () -> reactive.flux(work).blockLast();
+			case PUBLISHER -> () -> Flux.from(reactive.publisher(work)).blockLast();
 			case SUSPENDING -> () -> kotlin.suspending(work);
 			case FLOW -> () -> kotlin.flowing(work);
 			case DEFERRED -> () -> kotlin.deferred(work);
-			case JDK_PUBLISHER -> () -> JdkFlowAdapter.flowPublisherToFlux(methods.jdkPublisher(work)).blockLast();
-			case RXJAVA -> () -> methods.single(work).blockingGet();
+			case JDK_PUBLISHER -> () -> JdkFlowAdapter.flowPublisherToFlux(reactive.jdkPublisher(work)).blockLast();
+			case RXJAVA -> () -> reactive.single(work).blockingGet();
 			case USING -> () -> redlock.using(RESOURCE, (lock) -> work.block());
 			case USING_ASYNC_BODY -> () -> redlock.usingAsync(RESOURCE, (lock) -> work.toFuture()).join();
 			case USING_ASYNC_STAGE -> () -> redlock.usingAsync(RESOURCE, (lock) -> elsewhere.toFuture()).join();
@@ -161,6 +168,11 @@ enum Holder {
 		public CompletableFuture<Long> future(Mono<Long> work) {
 			return work.toFuture();
 		}
+
+	}
+
+	@DistributedLock(name = RESOURCE)
+	static class ReactiveMethods {
 
 		public Mono<Long> mono(Mono<Long> work) {
 			return work;

@@ -76,14 +76,15 @@ import static org.awaitility.Awaitility.await;
  * Checks each cell of the table "Which transactions are protected" in the transactions
  * guide, and the recipes for reactive code. The expected results are read from the guide.
  * <p>
- * Each case withdraws 1 from an empty account three times. The first call is undisturbed,
- * and shows the warnings. In the others, Redis loses the key between the read and the
- * write: once with the holder's knowledge, and once unnoticed, while a successor deposits
- * 100.
+ * Each case withdraws 1 from an empty account three times. The first call is undisturbed.
+ * In the others, Redis loses the key between the read and the write: once with the
+ * holder's knowledge, and once unnoticed, while a successor deposits 100.
  */
 class ProtectionIT {
 
 	private static final String FENCED = "Fenced";
+
+	private static final String REFUSED = "The startup fails";
 
 	@Test
 	void eachRowHasHolder() throws IOException {
@@ -96,9 +97,10 @@ class ProtectionIT {
 		List<String> covered = Stream.of(Holder.values()).map((holder) -> holder.method).toList();
 		library().withPropertyValues("redlock.mode=in-memory").run((context) -> {
 			DistributedLockAdvisor advisor = context.getBean(DistributedLockAdvisor.class);
-			assertThat(Holder.Methods.class.getDeclaredMethods())
+			assertThat(Stream.of(Holder.Methods.class, Holder.ReactiveMethods.class)
+				.flatMap((type) -> Stream.of(type.getDeclaredMethods())))
 				.filteredOn((method) -> covered.contains(method.getName()))
-				.extracting((method) -> advisor.attributes(method, Holder.Methods.class).get(0).kind())
+				.extracting((method) -> advisor.attributes(method, method.getDeclaringClass()).get(0).kind())
 				.contains(ResultKind.values());
 		});
 	}
@@ -126,8 +128,8 @@ class ProtectionIT {
 
 	@EnableAsync
 	@EnableTransactionManagement
-	@Import({ Accounts.class, Holder.Methods.class, LockedCoroutines.class, Recipes.AccountService.class,
-			Recipes.Teller.class, KotlinAccountService.class, CoroutineTeller.class, CoroutineBank.class })
+	@Import({ Accounts.class, Holder.Methods.class, Recipes.AccountService.class, Recipes.Teller.class,
+			KotlinAccountService.class, CoroutineTeller.class, CoroutineBank.class })
 	static class Application {
 
 	}
@@ -172,28 +174,21 @@ class ProtectionIT {
 				.flatMap((store) -> Stream.of(Holder.values()).map((holder) -> Arguments.of(holder, store)));
 		}
 
-		/** Start an application for each cell, because it logs a warning only once. */
 		@ParameterizedTest
 		@MethodSource("cells")
-		void cellMatchesStoredDataAndLog(Holder holder, Store store) throws IOException {
+		void cellMatchesStoredData(Holder holder, Store store) throws IOException {
 			StringJoiner cell = new StringJoiner(", ");
-			List<String> log = LogCapture.during(() -> application(store).run((context) -> {
+			LogCapture.during(() -> application(holder, store).run((context) -> {
+				if (context.getStartupFailure() != null) {
+					assertThat(context).getFailure().hasMessageContaining("is reactive or suspending");
+					cell.add(REFUSED);
+					return;
+				}
 				Accounts accounts = context.getBean(Accounts.class);
 				Mono<Long> work = (store == Store.R2DBC) ? Mono.defer(accounts::withdrawOneReactively)
 						: Mono.fromCallable(accounts::withdrawOne);
 				cell.add(protectionOf(() -> holder.run(context, work), context));
 			}));
-			// The warning at startup says nothing about R2DBC.
-			if (store != Store.R2DBC
-					&& log.stream().anyMatch((line) -> line.matches(".*\\." + holder.method + "\\(.* is reactive.*"))) {
-				cell.add("warning at startup");
-			}
-			else if (log.stream().anyMatch((line) -> line.contains("but is not fenced"))) {
-				cell.add("warning at runtime");
-			}
-			else if (!cell.toString().equals(FENCED)) {
-				cell.add("no warning");
-			}
 			assertThat(cell).hasToString(rowOf(holder, table()).get(store.column));
 		}
 
@@ -268,6 +263,16 @@ class ProtectionIT {
 
 		private long balance() {
 			return this.database.jdbc().queryForObject("SELECT balance FROM account", Long.class);
+		}
+
+		/**
+		 * With R2DBC, the JDBC manager only serves the successor, so it needs no fencing.
+		 */
+		private ApplicationContextRunner application(Holder holder, Store store) {
+			ApplicationContextRunner runner = (store == Store.R2DBC)
+					? application(store).withPropertyValues("redlock.fencing.jdbc.enabled=false") : application(store);
+			return holder.isReactive()
+					? runner.withUserConfiguration(Holder.ReactiveMethods.class, LockedCoroutines.class) : runner;
 		}
 
 		private ApplicationContextRunner application(Store store) {

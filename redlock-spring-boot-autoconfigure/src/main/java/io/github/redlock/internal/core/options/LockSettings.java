@@ -34,11 +34,12 @@ import org.jspecify.annotations.Nullable;
  * @param maxHolders the maximum number of concurrent holders
  * @param asyncRelease whether a release returns without waiting for the nodes, or
  * {@code null} if it does so only after a fenced commit
+ * @param releaseAfterTransaction whether the lock must outlast an open transaction
  */
 public record LockSettings(String label, Duration ttl, @Nullable Duration waitTime, int retryCount, Duration retryDelay,
 		Duration retryJitter, @Nullable Duration failFastAfter, boolean interruptible, double driftFactor,
 		boolean autoExtend, Duration holdAtLeast, @Nullable Duration maxHold, int maxHolders,
-		@Nullable Boolean asyncRelease) {
+		@Nullable Boolean asyncRelease, boolean releaseAfterTransaction) {
 
 	/**
 	 * The defaults of a client, which match those of the {@code redlock.*} properties.
@@ -66,7 +67,8 @@ public record LockSettings(String label, Duration ttl, @Nullable Duration waitTi
 				options.retryJitter().orElseThrow(), options.failFastAfter().orElse(null),
 				options.interruptible().orElse(true), options.driftFactor().orElseThrow(),
 				requested.autoExtend().orElse(false), options.holdAtLeast().orElseThrow(),
-				options.maxHold().orElse(null), maxHolders, options.asyncRelease().orElse(null));
+				options.maxHold().orElse(null), maxHolders, options.asyncRelease().orElse(null),
+				options.releaseAfterTransaction().orElse(true));
 	}
 
 	/**
@@ -102,7 +104,7 @@ public record LockSettings(String label, Duration ttl, @Nullable Duration waitTi
 	public LockSettings expiringAfter(Duration lifetime) {
 		return new LockSettings(this.label, lifetime, this.waitTime, this.retryCount, this.retryDelay, this.retryJitter,
 				this.failFastAfter, this.interruptible, this.driftFactor, false, Duration.ZERO, null, this.maxHolders,
-				null);
+				null, this.releaseAfterTransaction);
 	}
 
 	public boolean isRead() {

@@ -17,8 +17,8 @@ import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.util.ClassUtils;
 
 /**
- * Inspects the session of a transaction, and its factory. This class can be used without
- * Hibernate.
+ * Inspects and updates the session of a transaction, and its factory. This class can be
+ * used without Hibernate.
  */
 public final class HibernateSessions {
 
@@ -27,6 +27,21 @@ public final class HibernateSessions {
 		.allMatch((name) -> ClassUtils.isPresent(name, HibernateSessions.class.getClassLoader()));
 
 	private HibernateSessions() {
+	}
+
+	/**
+	 * Bring the session of a bound resource up to date, if it has one. An entity is read
+	 * at most once for a lock, and once more if a transaction is fenced only later,
+	 * because a former holder can commit until then.
+	 * @param lockSequence the sequence number of the newest lock
+	 * @param afterFencing whether the current transaction has stored its tokens
+	 * @throws org.springframework.dao.OptimisticLockingFailureException if an entity
+	 * cannot be updated
+	 */
+	public static void update(Object resource, long lockSequence, boolean afterFencing) {
+		if (PRESENT && resource instanceof EntityManagerHolder holder && holder.getEntityManager().isOpen()) {
+			EntityListener.update(holder.getEntityManager().getDelegate(), lockSequence, afterFencing);
+		}
 	}
 
 	/** Return whether the commit discards the pending changes of a bound resource. */

@@ -4,7 +4,8 @@
  */
 
 /**
- * Detects entities that were loaded before their lock. No other package uses Hibernate.
+ * Updates or rejects entities that were loaded before their lock. No other package uses
+ * Hibernate.
  */
 @NullMarked
 package io.github.redlock.internal.transaction.hibernate;

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
+import javax.sql.DataSource;
+
 import io.github.redlock.LockMode;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
@@ -36,7 +38,7 @@ import org.springframework.transaction.ReactiveTransactionManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
-/** Tests the startup warnings about locks that protect less than they seem to. */
+/** Tests the startup checks of locks that protect less than they seem to. */
 class ProtectionWarningsTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -44,16 +46,30 @@ class ProtectionWarningsTests {
 		.withBean(Redlock.class, () -> InMemoryLocks.create().getRedlock());
 
 	@Test
-	void warnsOnceAboutReactiveMethodIfTransactionsBlock() {
-		assertThat(warnings(withBlockingManager(this.runner).withBean(Reactive.class))).singleElement()
-			.asString()
-			.contains("Reactive.withdraw()", "not fenced", "blocking method of another bean", "fenced = false");
+	void refusesReactiveMethodIfTransactionsAreFenced() {
+		assertRefused(withBlockingManager(this.runner).withBean(Reactive.class));
 	}
 
 	@Test
 	void findsTransactionManagerOfParentContext() {
 		withBlockingManager(new ApplicationContextRunner())
-			.run((parent) -> assertThat(warnings(this.runner.withParent(parent).withBean(Reactive.class))).hasSize(1));
+			.run((parent) -> assertRefused(this.runner.withParent(parent).withBean(Reactive.class)));
+	}
+
+	private static void assertRefused(ApplicationContextRunner runner) {
+		runner.run((context) -> assertThat(context.getStartupFailure().getLocalizedMessage()).containsSubsequence(
+				"Reactive.withdraw()", "not be fenced", "blocking method of another bean", "fenced = false"));
+	}
+
+	@Test
+	void acceptsReactiveMethodIfNoTransactionWouldBeFenced() {
+		ApplicationContextRunner reactive = this.runner.withBean(Reactive.class);
+		assertThat(warnings(withBlockingManager(reactive).withPropertyValues("redlock.fencing.jdbc.enabled=false")))
+			.isEmpty();
+		assertThat(warnings(
+				reactive.withBean(PlatformTransactionManager.class, () -> mock(PlatformTransactionManager.class))))
+			.isEmpty();
+		assertThat(warnings(reactive.withBean(DataSourceTransactionManager.class, mock(DataSource.class)))).isEmpty();
 	}
 
 	@Test

@@ -16,23 +16,17 @@ import java.util.stream.LongStream;
 import io.github.redlock.support.LogCapture;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.Column;
-import jakarta.persistence.Embeddable;
-import jakarta.persistence.EmbeddedId;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
-import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.MappedSuperclass;
 import jakarta.persistence.SecondaryTable;
 import org.hibernate.Hibernate;
-import org.hibernate.action.internal.EntityActionVetoException;
-import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SessionImplementor;
-import org.hibernate.event.spi.EventType;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -44,18 +38,14 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Import;
-import org.springframework.dao.OptimisticLockingFailureException;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
-/**
- * Tests what the check for stale entities remembers about an entity, and for how long.
- * Transactions read committed data, so that only this check can find a conflict.
- */
-class EntityHistoryIT {
+/** Tests that observing the entities neither retains them nor rejects a correct merge. */
+class EntityListenerIT {
 
 	@EnableAutoConfiguration
 	@Import(Stock.class)
@@ -127,43 +117,6 @@ class EntityHistoryIT {
 
 	}
 
-	/** A listener prevents its insert, so it needs no table. */
-	@Entity(name = "vetoed")
-	static class Vetoed extends Generated {
-
-	}
-
-	@Entity(name = "country")
-	static class Country {
-
-		@Id
-		long id;
-
-		@Column(unique = true)
-		String code;
-
-	}
-
-	/** Hibernate cannot hash its key if the country is a proxy. */
-	@Entity(name = "tax_rate")
-	static class TaxRate {
-
-		@EmbeddedId
-		Key id = new Key();
-
-		@Embeddable
-		static class Key {
-
-			@ManyToOne(fetch = FetchType.LAZY)
-			@JoinColumn(name = "code", referencedColumnName = "code")
-			Country country;
-
-			int kind;
-
-		}
-
-	}
-
 	abstract static class Contract extends AbstractDatabaseContract {
 
 		@Override
@@ -172,8 +125,6 @@ class EntityHistoryIT {
 			this.admin.batchUpdate("CREATE TABLE cart" + generated + "buyer_id BIGINT)",
 					"CREATE TABLE buyer" + generated + "latest_id BIGINT)",
 					"CREATE TABLE cart_line" + generated + "cart_id BIGINT NOT NULL)",
-					"CREATE TABLE country (id BIGINT PRIMARY KEY, code VARCHAR(2))",
-					"CREATE TABLE tax_rate (code VARCHAR(2), kind INT)",
 					"CREATE TABLE review (id BIGINT PRIMARY KEY, article_id BIGINT)",
 					"CREATE TABLE article (id BIGINT PRIMARY KEY, title VARCHAR(9))",
 					"CREATE TABLE article_stock (id BIGINT PRIMARY KEY, available INT)");
@@ -199,27 +150,6 @@ class EntityHistoryIT {
 			assertThat(this.admin.queryForList("SELECT quantity FROM cart_line", Integer.class)).containsExactly(1);
 		}
 
-		/** The update of the first table does not lock the row of the second. */
-		@ParameterizedTest
-		@ValueSource(booleans = { false, true })
-		void refreshedEntityWithTwoTablesIsStillChecked(boolean conflict) {
-			Runnable call = () -> stock().transaction(() -> {
-				Article article = entities().find(Article.class, 1L);
-				article.title = "new";
-				entities().flush();
-				entities().refresh(article);
-				if (conflict) {
-					this.admin.update("UPDATE article_stock SET available = 5");
-				}
-				stock().locked(() -> article.available--);
-			});
-			LogCapture.during(
-					() -> assertThat(catchThrowableOfType(OptimisticLockingFailureException.class, call::run) != null)
-						.isEqualTo(conflict));
-			assertThat(this.admin.queryForObject("SELECT available FROM article_stock", Integer.class))
-				.isEqualTo(conflict ? 5 : 9);
-		}
-
 		@ParameterizedTest
 		@ValueSource(booleans = { false, true })
 		void importRetainsNothingAfterFlushAndClear(boolean locked) {
@@ -242,7 +172,7 @@ class EntityHistoryIT {
 			});
 		}
 
-		/** Watch the entity and its entry, which contains the history. */
+		/** Watch the entity and its entry, which contains the notes. */
 		private void flushAndClear(Article article, List<WeakReference<Object>> references) {
 			entities().flush();
 			references.add(new WeakReference<>(article));
@@ -252,7 +182,7 @@ class EntityHistoryIT {
 		}
 
 		@Test
-		void mergeOfEntitiesThatWereLoadedUnderLockNeverWarns() {
+		void mergesEntitiesThatWereLoadedUnderLock() {
 			this.admin.batchUpdate("INSERT INTO article VALUES (?, 'old')",
 					LongStream.range(2, 1000).mapToObj((id) -> new Object[] { id }).toList());
 			this.admin.update("INSERT INTO article_stock SELECT id, 0 FROM article WHERE id > 1");
@@ -265,47 +195,16 @@ class EntityHistoryIT {
 			}))).isEmpty();
 		}
 
-		// A warning appears once for each method that merges, so no test shares one.
-
 		@Test
-		void mergeOfCopyDoesNotWarnIfRowWasReadInSameTransaction() {
-			assertThat(warningsUnderLock(() -> stock().transaction(() -> entities().merge(sell(find(1)))))).isEmpty();
-			assertThat(find(1).available).isEqualTo(9);
-		}
-
-		@Test
-		void mergeOfCopyDoesNotWarnIfRowWasReadEarlierUnderSameLock() {
-			assertThat(warningsUnderLock(() -> {
-				Article article = find(1);
-				stock().transaction(() -> entities().merge(sell(article)));
-			})).isEmpty();
-		}
-
-		@Test
-		void mergeOfCopyDoesNotWarnIfRowWasInsertedUnderLock() {
-			assertThat(warningsUnderLock(() -> {
-				insert(2);
-				stock().transaction(() -> entities().merge(sell(article(2))));
-			})).isEmpty();
-		}
-
-		/** The merge itself loads the row, which must not count as a read. */
-		@Test
-		void mergeOfCopyWarnsIfOnlyAnotherRowWasReadUnderLock() {
-			insert(2);
-			Article outdated = this.redlock.using("item", (lock) -> find(1));
-			assertThat(warningsUnderLock(() -> {
-				find(2);
-				stock().transaction(() -> entities().merge(sell(outdated)));
-			})).singleElement().asString().contains("was not loaded under the lock");
-		}
-
-		@Test
-		void mergeOfCopyDoesNotWarnIfWorkerHasInsertedRowDuringLock() {
-			assertThat(warningsUnderLock(() -> {
-				inBackground(() -> insert(2)).join();
-				stock().transaction(() -> entities().merge(sell(article(2))));
-			})).isEmpty();
+		void mergesEntityThatWasLoadedBeforeLockOnceItHasBeenForgotten() {
+			Article old = find(1);
+			Runnable save = () -> stock().locked(() -> entities().merge(old));
+			assertThatIllegalStateException().isThrownBy(save::run);
+			stock().transaction(() -> LongStream.range(0, 4096).forEach((count) -> {
+				find(1);
+				entities().clear();
+			}));
+			assertThatNoException().isThrownBy(save::run);
 		}
 
 		/** The application never reads the lazy article. The first merge loads it. */
@@ -319,56 +218,12 @@ class EntityHistoryIT {
 			})).isEmpty();
 		}
 
-		@Test
-		void vetoedInsertWithIdentityKeyFailsOnlyWithHibernatesOwnException() {
-			sessions().getEventEngine()
-				.getListenerRegistry()
-				.appendListeners(EventType.PRE_INSERT, (event) -> event.getEntity() instanceof Vetoed);
-			assertThatExceptionOfType(EntityActionVetoException.class)
-				.isThrownBy(() -> stock().locked(() -> entities().persist(new Vetoed())));
-		}
-
-		@Test
-		void statelessSessionCanInsertKeyThatHibernateCannotHash() {
-			this.admin.update("INSERT INTO country VALUES (1, 'NZ')");
-			TaxRate rate = new TaxRate();
-			stock().transaction(() -> {
-				rate.id.country = entities().getReference(Country.class, 1L);
-				Hibernate.initialize(rate.id.country);
-			});
-			stock()
-				.lockedWithoutTransaction(() -> sessions().inStatelessTransaction((session) -> session.insert(rate)));
-			assertThat(this.admin.queryForList("SELECT * FROM tax_rate")).hasSize(1);
-		}
-
-		private SessionFactoryImplementor sessions() {
-			return entities().getEntityManagerFactory().unwrap(SessionFactoryImplementor.class);
-		}
-
 		private List<String> warningsUnderLock(Runnable work) {
 			return LogCapture.during(() -> this.redlock.run("item", (lock) -> work.run()));
 		}
 
-		private static Article article(long id) {
-			Article article = new Article();
-			article.id = id;
-			return article;
-		}
-
-		/** Return a changed copy, as a mapper from a domain object would. */
-		private static Article sell(Article article) {
-			Article copy = article(article.id);
-			copy.title = article.title;
-			copy.available = article.available - 1;
-			return copy;
-		}
-
 		private Article find(long id) {
 			return entities().find(Article.class, id);
-		}
-
-		private void insert(long id) {
-			stock().transaction(() -> entities().persist(article(id)));
 		}
 
 		private List<Article> findAll() {

@@ -1,0 +1,168 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.hibernate;
+
+import java.nio.ByteBuffer;
+import java.sql.Blob;
+import java.sql.Clob;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.proxy.HibernateProxy;
+import org.hibernate.type.BasicType;
+import org.hibernate.type.ComponentType;
+import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the values of attributes that can belong to different sessions, and copies
+ * them into one session. Hibernate's own dirty check does not suffice. It ignores
+ * one-to-one references, and reports each value without {@code equals} as changed.
+ *
+ * @param session the application's session
+ */
+record AttributeValues(SessionImplementor session) {
+
+	boolean same(Type type, @Nullable Object first, @Nullable Object second) {
+		if (type instanceof BasicType<?> && first != null && second != null && type.isEqual(first, second)) {
+			return true;
+		}
+		return Objects.equals(comparable(type, first), comparable(type, second));
+	}
+
+	/**
+	 * Return whether two reads of an unchanged column are {@link #same}. They are not for
+	 * the locator of a large object, or if a type without {@code equals} is encrypted
+	 * anew for each write.
+	 */
+	boolean isComparable(Type type, @Nullable Object value) {
+		return !(value instanceof Blob || value instanceof Clob) && same(type, value, copy(type, value));
+	}
+
+	/** Return an object whose {@code equals} compares what the database stores. */
+	@Nullable Object comparable(Type type, @Nullable Object value) {
+		if (value == null || type.isCollectionType()) {
+			return null;
+		}
+		if (type.isEntityType() || type.isAnyType()) {
+			return entityKey(value);
+		}
+		if (type instanceof ComponentType embeddable) {
+			List<@Nullable Object> parts = new ArrayList<>();
+			Object[] values = embeddable.getPropertyValues(value);
+			for (int i = 0; i < embeddable.getSubtypes().length; i++) {
+				parts.add(comparable(embeddable.getSubtypes()[i], values[i]));
+			}
+			// An embeddable without any value is read as null.
+			return parts.stream().allMatch(Objects::isNull) ? null : List.of(value.getClass(), parts);
+		}
+		return type.isEqual(value, copy(type, value)) ? new Basic(type, value) : storedForm(type, value);
+	}
+
+	private Object entityKey(Object entity) {
+		Object id = identifier(entity);
+		// A new entity equals no other.
+		return (id != null) ? this.session.generateEntityKey(id, persister(entity)) : new Object();
+	}
+
+	private @Nullable Object storedForm(Type type, Object value) {
+		try {
+			Object stored = (type instanceof BasicType<?> basic && basic.getValueConverter() != null)
+					? basic.convertToRelationalValue(value) : type.disassemble(value, this.session, null);
+			return (stored instanceof byte[] bytes) ? ByteBuffer.wrap(bytes) : stored;
+		}
+		catch (ClassCastException | UnsupportedOperationException ex) {
+			// A custom type that is never cached need not have such a form.
+			return new Object();
+		}
+	}
+
+	/** Like {@link #comparable}, but for the key of a map, which has {@code equals}. */
+	@Nullable Object comparableKey(@Nullable Object key) {
+		return (key != null && isEntity(key)) ? entityKey(key) : key;
+	}
+
+	/**
+	 * Return whether {@link #adopt} can replace a value. A new embeddable would lose its
+	 * collections, and its reference to its parent.
+	 */
+	boolean isReplaceable(Type type) {
+		return !type.isCollectionType() && (!(type instanceof ComponentType embeddable)
+				|| (embeddable.getMappingModelPart().getParentInjectionAttributePropertyAccess() == null
+						&& Stream.of(embeddable.getSubtypes()).allMatch(this::isReplaceable)));
+	}
+
+	/**
+	 * Return a copy of another session's value that refers to the entities of this
+	 * session. An old value is never changed in place, because it can be a shared
+	 * constant.
+	 */
+	@Nullable Object adopt(Type type, @Nullable Object value) {
+		if (value == null) {
+			return null;
+		}
+		if (type.isEntityType() || type.isAnyType()) {
+			return adoptEntity(value);
+		}
+		if (type instanceof ComponentType embeddable) {
+			@Nullable Object[] values = embeddable.getPropertyValues(value);
+			for (int i = 0; i < embeddable.getSubtypes().length; i++) {
+				values[i] = adopt(embeddable.getSubtypes()[i], values[i]);
+			}
+			return embeddable.replacePropertyValues(copy(type, value), values, this.session);
+		}
+		return copy(type, value);
+	}
+
+	@Nullable Object adoptKey(@Nullable Object key) {
+		return (key != null && isEntity(key)) ? adoptEntity(key) : key;
+	}
+
+	private Object adoptEntity(Object entity) {
+		EntityPersister persister = persister(entity);
+		Object id = Objects.requireNonNull(identifier(entity));
+		return this.session.internalLoad(persister.getEntityName(), id, Hibernate.isInitialized(entity), false);
+	}
+
+	@Nullable Object copy(Type type, @Nullable Object value) {
+		return type.deepCopy(value, this.session.getFactory());
+	}
+
+	private boolean isEntity(Object value) {
+		return value instanceof HibernateProxy
+				|| this.session.getFactory().getMappingMetamodel().isEntityClass(value.getClass());
+	}
+
+	private EntityPersister persister(Object entity) {
+		return this.session.getFactory()
+			.getMappingMetamodel()
+			.getEntityDescriptor(this.session.bestGuessEntityName(entity));
+	}
+
+	private @Nullable Object identifier(Object entity) {
+		return persister(entity).getIdentifierMapping().getIdentifier(entity);
+	}
+
+	private record Basic(Type type, Object value) {
+
+		@Override
+		public boolean equals(@Nullable Object other) {
+			return other instanceof Basic that && this.type.isEqual(this.value, that.value);
+		}
+
+		@Override
+		public int hashCode() {
+			return this.type.getHashCode(this.value);
+		}
+
+	}
+
+}
