@@ -11,8 +11,11 @@ import java.util.Set;
 
 import io.github.redlock.RedlockConfigurationException;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.PersistenceException;
 import org.eclipse.persistence.descriptors.ClassDescriptor;
 import org.eclipse.persistence.sessions.Session;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
@@ -27,6 +30,8 @@ final class EclipseLinkCheck {
 	private static final String OPT_OUT = " If no locked method uses these entities, set "
 			+ TransactionConfiguration.DETECT_STALE_READS + "=false.";
 
+	private static final Logger logger = LoggerFactory.getLogger(EclipseLinkCheck.class);
+
 	private EclipseLinkCheck() {
 	}
 
@@ -35,7 +40,14 @@ final class EclipseLinkCheck {
 		for (EntityManagerFactory factory : beanFactory.getBeanProvider(EntityManagerFactory.class)) {
 			if (factory instanceof EntityManagerFactoryInfo info && info.getPersistenceProvider() != null
 					&& info.getPersistenceProvider().getClass().getName().startsWith("org.eclipse.persistence.")) {
-				check(factory.unwrap(Session.class).getDescriptors().values(), openInView);
+				try {
+					check(factory.unwrap(Session.class).getDescriptors().values(), openInView);
+				}
+				catch (PersistenceException ex) {
+					logger.warn(
+							"EclipseLink's caches were not checked, because its database is unavailable. Make sure that no entity"
+									+ " without a version is in the shared cache, or is used with open-in-view");
+				}
 			}
 		}
 	}
@@ -45,7 +57,9 @@ final class EclipseLinkCheck {
 			.filter((each) -> each.isDescriptorTypeNormal() && !each.usesOptimisticLocking()
 					&& !each.shouldBeReadOnly())
 			.toList();
-		List<ClassDescriptor> cached = unversioned.stream().filter((each) -> !each.isIsolated()).toList();
+		List<ClassDescriptor> cached = unversioned.stream()
+			.filter((each) -> !each.isIsolated() && !each.shouldUseNoIdentityMap())
+			.toList();
 		if (!cached.isEmpty()) {
 			throw new RedlockConfigurationException(
 					"EclipseLink's shared cache contains the entities " + names(cached)

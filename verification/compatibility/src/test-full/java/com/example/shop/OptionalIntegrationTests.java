@@ -56,7 +56,7 @@ class OptionalIntegrationTests {
 			return "served";
 		}
 
-		@DistributedLock(name = "mail", waitTime = 0)
+		@DistributedLock(name = "mail", waitTime = 0, fenced = false)
 		public Mono<String> mail(Mono<String> result) {
 			return result;
 		}

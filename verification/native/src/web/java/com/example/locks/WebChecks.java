@@ -53,7 +53,7 @@ class WebChecks extends Checks {
 		returns("second node set", "second", this.work::inSecondSet);
 		returns("Mono", "seat:7", () -> this.reservations.reserve("7").block());
 		returns("#entity.id", "account:1", () -> this.work.withEntity(this.accounts.findById(1L).orElseThrow()));
-		fails("stale entity is rejected", "OptimisticLockingFailureException", () -> updateEarlierEntity(true));
+		returns("stale entity is updated", 2, () -> updateEarlierEntity(true));
 		returns("unchanged entity is accepted", 1, () -> updateEarlierEntity(false));
 	}
 

@@ -266,8 +266,9 @@ public final class Mappings {
 	}
 
 	@Entity(name = "split")
-	@SecondaryTable(name = "split_amount")
-	@AttributeOverride(name = "amount", column = @Column(name = "amount", table = "split_amount"))
+	@SecondaryTable(name = "split_price")
+	@AttributeOverride(name = "price",
+			column = @Column(name = "price", table = "split_price", precision = 9, scale = 2))
 	public static class Split extends Assigned {
 
 	}

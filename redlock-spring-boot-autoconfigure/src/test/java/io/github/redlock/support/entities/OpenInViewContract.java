@@ -76,7 +76,7 @@ public abstract class OpenInViewContract {
 		List<String> outcome = new ArrayList<>();
 		Throwable failure = catchThrowable(() -> outcome.addAll(requests.withView(program)));
 		if (program.conflicts()) {
-			assertThat(failure).as("%s", program)
+			assertThat(failure).as("%s, which gave %s", program, outcome)
 				.isInstanceOf(OptimisticLockingFailureException.class)
 				.hasMessageContaining("was loaded before the lock");
 		}
@@ -105,8 +105,9 @@ public abstract class OpenInViewContract {
 				.map(Class::getName)
 				.sorted()
 				.toArray(String[]::new)));
-			factory.setJpaPropertyMap(Map.of("hibernate.hbm2ddl.auto", "create-only",
-					"hibernate.cache.region.factory_class", MapCache.class.getName()));
+			factory.setJpaPropertyMap(Map.of("hibernate.hbm2ddl.auto", "create-only", "hibernate.generate_statistics",
+					true, "hibernate.session.events.log", false, "hibernate.cache.region.factory_class",
+					MapCache.class.getName()));
 			return factory;
 		}
 

@@ -38,9 +38,13 @@ record Program(Class<?> mapping, List<String> history, Start start, List<String>
 			form = Form.ANNOTATED;
 		}
 		boolean writes = start != Start.READ_ONLY && form != Form.NO_TRANSACTION;
-		return new Program(mapping, some(all, random), start, some(all, random), all.get(random.nextInt(all.size())),
-				some(all, random), form, random.nextBoolean(), random.nextBoolean(),
-				writes ? some(all, random) : List.of());
+		String early = all.get(random.nextInt(all.size()));
+		// Hibernate would insert a new heir before it has disowned the former one.
+		List<String> locked = some(all, random).stream()
+			.filter((each) -> writes && !(each.equals("heir") && each.equals(early)))
+			.toList();
+		return new Program(mapping, some(all, random), start, some(all, random), early, some(all, random), form,
+				random.nextBoolean(), random.nextBoolean(), locked);
 	}
 
 	private static List<String> some(List<String> all, Random random) {
@@ -53,6 +57,12 @@ record Program(Class<?> mapping, List<String> history, Start start, List<String>
 	 */
 	boolean conflicts() {
 		return this.start == Start.PENDING_CHANGE && this.rival.contains(this.early);
+	}
+
+	/** Hibernate writes a value without {@code equals} at each flush. */
+	boolean onlyReads() {
+		return this.locked.isEmpty() && this.start != Start.PENDING_CHANGE
+				&& !this.mapping.getName().equals(Mappings.Converted.class.getName());
 	}
 
 	enum Start {

@@ -21,6 +21,7 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.stat.Statistics;
 
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.BeanFactory;
@@ -98,7 +99,12 @@ final class Requests {
 				change(row, List.of(program.early()), 100, view);
 			}
 			rival(program, key);
+			Statistics statistics = this.factory.unwrap(SessionFactory.class).getStatistics();
+			statistics.clear();
 			lock(program.form(), () -> work(program, key, outcome));
+			if (program.onlyReads() && statistics.getEntityUpdateCount() + statistics.getCollectionUpdateCount() > 0) {
+				outcome.add("A call that only reads has written");
+			}
 		}
 		finally {
 			TransactionSynchronizationManager.unbindResource(this.factory);

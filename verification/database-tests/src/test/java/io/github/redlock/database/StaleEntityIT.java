@@ -10,6 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -40,7 +42,10 @@ import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.DynamicUpdate;
+import org.hibernate.annotations.Fetch;
+import org.hibernate.annotations.FetchMode;
 import org.hibernate.annotations.Immutable;
+import org.hibernate.annotations.SortNatural;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
@@ -106,6 +111,10 @@ class StaleEntityIT {
 		@Transient
 		int updates;
 
+		@Transient
+		Runnable beforeUpdate = () -> {
+		};
+
 		@PostLoad
 		void loaded() {
 			this.events = new ArrayList<>();
@@ -114,6 +123,7 @@ class StaleEntityIT {
 		@PreUpdate
 		void updating() {
 			this.updates++;
+			this.beforeUpdate.run();
 		}
 
 	}
@@ -130,7 +140,12 @@ class StaleEntityIT {
 
 		@OneToMany(mappedBy = "purchase", cascade = CascadeType.ALL, orphanRemoval = true)
 		@OrderBy("id")
+		@Fetch(FetchMode.SUBSELECT)
 		List<Position> positions = new ArrayList<>();
+
+		@OneToMany(mappedBy = "purchase")
+		@SortNatural
+		SortedSet<Position> byQuantity = new TreeSet<>();
 
 		void add(long id) {
 			Position position = new Position();
@@ -142,7 +157,7 @@ class StaleEntityIT {
 	}
 
 	@Entity(name = "purchase_position")
-	static class Position {
+	static class Position implements Comparable<Position> {
 
 		@Id
 		long id;
@@ -151,6 +166,11 @@ class StaleEntityIT {
 		Purchase purchase;
 
 		int quantity;
+
+		@Override
+		public int compareTo(Position other) {
+			return Integer.compare(this.quantity, other.quantity);
+		}
 
 	}
 
@@ -577,6 +597,48 @@ class StaleEntityIT {
 				other("UPDATE post SET likes = 1");
 				assertRejected(() -> lockOnly(() -> fail("The work has run")), "'likes'");
 			}), "both in the database and by the application");
+		}
+
+		@Test
+		void refusesToSaveOlderEntityUnderFencedHandle() {
+			Account account = account(1);
+			try (LockHandle lock = this.redlock.acquire("item")) {
+				assertThatExceptionOfType(InvalidDataAccessApiUsageException.class).isThrownBy(() -> transaction(() -> {
+					lock.fenceTransaction();
+					incrementAndSave(account);
+				}));
+			}
+		}
+
+		@Test
+		void lazyCollectionDoesNotRepeatQueryThatNoLongerFindsItsOwner() {
+			other("INSERT INTO purchase VALUES (2, 'new', 0)");
+			inRequest(() -> {
+				entities().createQuery("FROM purchase WHERE state = 'new'", Purchase.class).getResultList();
+				other("UPDATE purchase SET state = 'seen'");
+				lock(() -> assertThat(purchase().positions).hasSize(2));
+			}).run();
+		}
+
+		@Test
+		void sortsSetAgainAfterItsEntityHasChanged() {
+			other("UPDATE purchase_position SET quantity = id");
+			inRequest(() -> {
+				assertThat(purchase().byQuantity.last().id).isEqualTo(2);
+				other("UPDATE purchase_position SET quantity = 9 WHERE id = 1");
+				lock(() -> assertThat(purchase().byQuantity.last().id).isOne());
+			}).run();
+		}
+
+		@Test
+		void lockInsideFlushUpdatesNothing() {
+			LogCapture.during(inTransaction(() -> {
+				Account other = account(1);
+				otherAdds10();
+				account(2).balance++;
+				account(2).beforeUpdate = () -> lockOnly(() -> note(other.balance));
+			}));
+			assertThat(this.notes).containsExactly("0");
 		}
 
 		@Test

@@ -8,19 +8,27 @@ package io.github.redlock.database;
 import java.sql.Blob;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.support.LogCapture;
+import jakarta.persistence.AttributeConverter;
+import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.Embedded;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.Lob;
+import jakarta.persistence.ManyToOne;
 import jakarta.persistence.MappedSuperclass;
+import jakarta.persistence.OneToMany;
 import jakarta.persistence.OrderColumn;
 import jakarta.persistence.PostLoad;
 import jakarta.persistence.PreUpdate;
@@ -33,12 +41,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.dao.InvalidDataAccessResourceUsageException;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
@@ -48,8 +58,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Tests the attributes that a lock cannot update. It must fail if their row has changed,
- * and only then.
+ * Tests the attributes that are hard to update. If a lock cannot update one, it must fail
+ * if the row has changed, and only then.
  */
 class UnsafeAttributesIT {
 
@@ -60,7 +70,9 @@ class UnsafeAttributesIT {
 		@Bean
 		PersistenceManagedTypes managedTypes() {
 			return PersistenceManagedTypes
-				.of(Stream.of(Scan.class, Secret.class, Route.class, Profile.class, Series.class)
+				.of(Stream
+					.of(Scan.class, Secret.class, Route.class, Profile.class, Series.class, Parcel.class, Report.class,
+							Vault.class, Ticket.class, Reply.class)
 					.map(Class::getName)
 					.toArray(String[]::new));
 		}
@@ -126,6 +138,76 @@ class UnsafeAttributesIT {
 
 	}
 
+	@Entity(name = "parcel")
+	static class Parcel extends Counted {
+
+		@Embedded
+		Size size = new Size();
+
+	}
+
+	@Embeddable
+	static class Size {
+
+		int weight;
+
+	}
+
+	@Entity(name = "report")
+	static class Report extends Counted {
+
+	}
+
+	@Entity(name = "vault")
+	static class Vault extends Counted {
+
+		@Convert(converter = Salting.class)
+		Coins coins = new Coins();
+
+	}
+
+	static class Coins {
+
+		int count;
+
+	}
+
+	static class Salting implements AttributeConverter<Coins, String> {
+
+		@Override
+		public String convertToDatabaseColumn(Coins coins) {
+			return coins.count + " " + UUID.randomUUID();
+		}
+
+		@Override
+		public Coins convertToEntityAttribute(String column) {
+			Coins coins = new Coins();
+			coins.count = Integer.parseInt(column, 0, column.indexOf(' '), 10);
+			return coins;
+		}
+
+	}
+
+	@Entity(name = "ticket")
+	static class Ticket extends Counted {
+
+		@OneToMany(mappedBy = "ticket")
+		List<Reply> replies = new ArrayList<>();
+
+	}
+
+	@Entity(name = "reply")
+	static class Reply {
+
+		@Id
+		@GeneratedValue(strategy = GenerationType.IDENTITY)
+		Long id;
+
+		@ManyToOne
+		Ticket ticket;
+
+	}
+
 	/**
 	 * Its large object can be compared, but PostgreSQL reads it only in a transaction.
 	 */
@@ -170,6 +252,82 @@ class UnsafeAttributesIT {
 				this.admin.execute("UPDATE biography SET visits = 1");
 				this.redlock.run("item", (lock) -> assertThat(loaded.visits).isOne());
 			});
+		}
+
+		@Test
+		void changeOfReplacedEmbeddableFails() {
+			inRequest(new Parcel(), (loaded) -> {
+				Size size = ((Parcel) loaded).size;
+				this.admin.execute("UPDATE parcel SET weight = 1");
+				assertThatExceptionOfType(OptimisticLockingFailureException.class)
+					.isThrownBy(() -> this.context.getBean(Stock.class).locked(() -> {
+						size.weight++;
+						this.context.getBean(EntityManager.class).flush();
+					}))
+					.withMessageContaining("former value of its attribute 'size'");
+			});
+		}
+
+		@Test
+		void namesEntityThatHasNoTable() {
+			inRequest(new Report(), (loaded) -> {
+				this.admin.execute("DROP TABLE report");
+				assertThatExceptionOfType(InvalidDataAccessResourceUsageException.class)
+					.isThrownBy(() -> this.redlock.run("item", LockHandle::ensureValid))
+					.withMessageContainingAll("$Report", "detach it");
+			});
+		}
+
+		@Test
+		void comparesValueWithoutEqualsThatIsSaltedAnewForEachWrite() {
+			inRequest(new Vault(), (loaded) -> {
+				this.admin.execute("UPDATE vault SET coins = '5 salt'");
+				this.redlock.run("item", (lock) -> assertThat(((Vault) loaded).coins.count).isEqualTo(5));
+			});
+		}
+
+		@ParameterizedTest
+		@ValueSource(booleans = { false, true })
+		void childThatTransactionHasInsertedIsNoChangeOfDatabase(boolean addedFirst) {
+			withTicket(() -> {
+				Ticket ticket = entities().find(Ticket.class, 1L);
+				Hibernate.initialize(ticket.replies);
+				Reply reply = new Reply();
+				reply.ticket = ticket;
+				entities().persist(reply);
+				Runnable lock = () -> this.redlock.run("item", LockHandle::ensureValid);
+				Runnable add = () -> ticket.replies.add(reply);
+				(addedFirst ? List.of(add, lock) : List.of(lock, add)).forEach(Runnable::run);
+				assertThat(ticket.replies).hasSize(3);
+			});
+		}
+
+		@Test
+		void completesCollectionInOpenTransactionOnlyIfItWasLoadedAsWhole() {
+			withTicket(() -> {
+				Ticket ticket = entities().find(Ticket.class, 1L);
+				Hibernate.initialize(ticket.replies);
+				this.admin.execute("INSERT INTO reply (ticket_id) VALUES (1)");
+				this.redlock.run("item", (lock) -> assertThat(ticket.replies).hasSize(3));
+			});
+			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(() -> withTicket(() -> {
+				entities()
+					.createQuery("FROM ticket t JOIN FETCH t.replies r WHERE r.id = (SELECT MIN(id) FROM reply)",
+							Ticket.class)
+					.getSingleResult();
+				this.redlock.run("item", LockHandle::ensureValid);
+			})).withMessageContaining("only a part of its collection 'replies'");
+		}
+
+		/** Run a transaction on a ticket with two replies. */
+		private void withTicket(Runnable work) {
+			this.admin.batchUpdate("DELETE FROM reply", "DELETE FROM ticket",
+					"INSERT INTO ticket (id, visits) VALUES (1, 0)", "INSERT INTO reply (ticket_id) VALUES (1), (1)");
+			LogCapture.during(() -> this.context.getBean(Stock.class).transaction(work));
+		}
+
+		private EntityManager entities() {
+			return this.context.getBean(EntityManager.class);
 		}
 
 		/** Store an entity, and load it again in a session that stays open. */

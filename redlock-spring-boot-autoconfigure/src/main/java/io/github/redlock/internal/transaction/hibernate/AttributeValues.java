@@ -5,7 +5,6 @@
 
 package io.github.redlock.internal.transaction.hibernate;
 
-import java.nio.ByteBuffer;
 import java.sql.Blob;
 import java.sql.Clob;
 import java.util.ArrayList;
@@ -14,10 +13,12 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.proxy.HibernateProxy;
-import org.hibernate.type.BasicType;
 import org.hibernate.type.ComponentType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
@@ -32,17 +33,10 @@ import org.jspecify.annotations.Nullable;
 record AttributeValues(SessionImplementor session) {
 
 	boolean same(Type type, @Nullable Object first, @Nullable Object second) {
-		if (type instanceof BasicType<?> && first != null && second != null && type.isEqual(first, second)) {
-			return true;
-		}
 		return Objects.equals(comparable(type, first), comparable(type, second));
 	}
 
-	/**
-	 * Return whether two reads of an unchanged column are {@link #same}. They are not for
-	 * the locator of a large object, or if a type without {@code equals} is encrypted
-	 * anew for each write.
-	 */
+	/** Return whether two reads of an unchanged column are {@link #same}. */
 	boolean isComparable(Type type, @Nullable Object value) {
 		return !(value instanceof Blob || value instanceof Clob) && same(type, value, copy(type, value));
 	}
@@ -64,25 +58,13 @@ record AttributeValues(SessionImplementor session) {
 			// An embeddable without any value is read as null.
 			return parts.stream().allMatch(Objects::isNull) ? null : List.of(value.getClass(), parts);
 		}
-		return type.isEqual(value, copy(type, value)) ? new Basic(type, value) : storedForm(type, value);
+		return new BasicValue(type, value, this.session);
 	}
 
 	private Object entityKey(Object entity) {
 		Object id = identifier(entity);
 		// A new entity equals no other.
 		return (id != null) ? this.session.generateEntityKey(id, persister(entity)) : new Object();
-	}
-
-	private @Nullable Object storedForm(Type type, Object value) {
-		try {
-			Object stored = (type instanceof BasicType<?> basic && basic.getValueConverter() != null)
-					? basic.convertToRelationalValue(value) : type.disassemble(value, this.session, null);
-			return (stored instanceof byte[] bytes) ? ByteBuffer.wrap(bytes) : stored;
-		}
-		catch (ClassCastException | UnsupportedOperationException ex) {
-			// A custom type that is never cached need not have such a form.
-			return new Object();
-		}
 	}
 
 	/** Like {@link #comparable}, but for the key of a map, which has {@code equals}. */
@@ -136,7 +118,19 @@ record AttributeValues(SessionImplementor session) {
 		return type.deepCopy(value, this.session.getFactory());
 	}
 
-	private boolean isEntity(Object value) {
+	/** Return whether this transaction inserts or has written the row of an entity. */
+	boolean isOwnWrite(@Nullable Object entity) {
+		Object id = (entity != null && isEntity(entity)) ? identifier(entity) : null;
+		if (entity == null || id == null) {
+			return false;
+		}
+		PersistenceContext context = this.session.getPersistenceContextInternal();
+		Object own = context.getEntity(this.session.generateEntityKey(id, persister(entity)));
+		EntityEntry entry = (own != null) ? context.getEntry(own) : null;
+		return entry != null && (entry.getLockMode() == LockMode.WRITE || !entry.isExistsInDatabase());
+	}
+
+	boolean isEntity(Object value) {
 		return value instanceof HibernateProxy
 				|| this.session.getFactory().getMappingMetamodel().isEntityClass(value.getClass());
 	}
@@ -149,20 +143,6 @@ record AttributeValues(SessionImplementor session) {
 
 	private @Nullable Object identifier(Object entity) {
 		return persister(entity).getIdentifierMapping().getIdentifier(entity);
-	}
-
-	private record Basic(Type type, Object value) {
-
-		@Override
-		public boolean equals(@Nullable Object other) {
-			return other instanceof Basic that && this.type.isEqual(this.value, that.value);
-		}
-
-		@Override
-		public int hashCode() {
-			return this.type.getHashCode(this.value);
-		}
-
 	}
 
 }

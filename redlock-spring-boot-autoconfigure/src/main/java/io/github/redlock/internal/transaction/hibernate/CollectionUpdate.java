@@ -8,13 +8,18 @@ package io.github.redlock.internal.transaction.hibernate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
+import org.hibernate.LockMode;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.collection.spi.PersistentIdentifierBag;
 import org.hibernate.engine.spi.CollectionEntry;
@@ -49,11 +54,10 @@ final class CollectionUpdate {
 
 	private final Type elementType;
 
-	CollectionUpdate(PersistentCollection<?> collection, CollectionEntry state, EntityEntry owner,
-			AttributeValues values) {
+	CollectionUpdate(PersistentCollection<?> collection, EntityEntry owner, AttributeValues values) {
 		this.collection = collection;
-		this.state = state;
-		this.persister = Objects.requireNonNull(state.getLoadedPersister());
+		this.state = values.session().getPersistenceContextInternal().getCollectionEntry(collection);
+		this.persister = Objects.requireNonNull(this.state.getLoadedPersister());
 		this.owner = owner;
 		this.values = values;
 		EntityPersister entity = owner.getPersister();
@@ -80,28 +84,81 @@ final class CollectionUpdate {
 
 	/** Copy the changes of the database, and return whether there were any. */
 	boolean applyFrom(Object row, RowReader reader) {
-		Object stored = reader.collection(row, this.attribute.type, Objects.requireNonNull(this.state.getLoadedKey()));
+		Object key = Objects.requireNonNull(this.state.getLoadedKey());
 		Object snapshot = this.collection.getStoredSnapshot();
 		// An immutable collection has no snapshot.
 		List<Element> loaded = elements((snapshot != null) ? snapshot : this.collection.getValue());
+		Object stored = withoutOwnInserts(reader.collection(row, this.attribute.type, key), loaded);
 		List<Element> fresh = elements(stored);
-		if (count(loaded).equals(count(fresh))) {
-			// A change of an element can move it within a collection with @OrderBy.
-			if (!this.persister.hasOrdering() || elements(this.collection.getValue()).equals(fresh)
-					|| isPending(loaded)) {
-				return false;
+		boolean changed = !count(loaded).equals(count(fresh))
+				&& (loaded.size() != fresh.size() || contents(stored).values()
+					.stream()
+					.allMatch((each) -> this.values.isComparable(this.elementType, each)));
+		if (changed && mayBePartial() && !count(loaded).keySet().containsAll(fresh)) {
+			throw Conflicts.unsafe(this.owner,
+					"a query of this transaction may have fetched only a part of its collection '" + name() + "'");
+		}
+		if (changed || hasMisplacedElement()) {
+			if (isPending(loaded)) {
+				throw Conflicts.bothChanged(this.owner, name());
 			}
 		}
-		else if (!contents(stored).values()
-			.stream()
-			.allMatch((each) -> this.values.isComparable(this.elementType, each)) && loaded.size() == fresh.size()) {
+		else if (!isReordered(fresh) || isPending(loaded)) {
 			return false;
-		}
-		else if (isPending(loaded)) {
-			throw Conflicts.bothChanged(this.owner, name());
 		}
 		refill(stored);
 		return true;
+	}
+
+	/**
+	 * Omit the children that this transaction has linked itself, as an identity key does
+	 * before the flush. The application maintains them in the collection, or is about to.
+	 */
+	private Object withoutOwnInserts(Object stored, List<Element> loaded) {
+		if (!this.persister.isInverse() || this.persister.hasIndex()) {
+			return stored;
+		}
+		Set<Element> known = new HashSet<>(loaded);
+		return contents(stored).values()
+			.stream()
+			.filter((child) -> !this.values.isOwnWrite(child)
+					|| known.contains(new Element(null, this.values.comparable(this.elementType, child))))
+			.toList();
+	}
+
+	/**
+	 * A fetch join with a condition loads a part of a collection. If the caller's
+	 * transaction goes on to work on that part, further elements must not appear in it.
+	 * Hibernate resets the lock mode of an entity at the end of a transaction.
+	 */
+	private boolean mayBePartial() {
+		return this.persister.isLazy() && this.owner.getLockMode() != LockMode.NONE
+				&& this.values.session().isTransactionInProgress()
+				&& !EntityNotes.of(this.owner).isComplete(this.persister.getRole());
+	}
+
+	/** A change of an element can move it within a collection with {@code @OrderBy}. */
+	private boolean isReordered(List<Element> fresh) {
+		return this.persister.hasOrdering() && !elements(this.collection.getValue()).equals(fresh);
+	}
+
+	/**
+	 * Return whether an update has changed the hash code or the rank of an entity in a
+	 * set, or among the keys of a map.
+	 */
+	@SuppressWarnings("unchecked")
+	private boolean hasMisplacedElement() {
+		Object keys = (this.collection instanceof Map<?, ?> map) ? map.keySet() : this.collection;
+		if (!(keys instanceof Set<?> set)
+				|| set.stream().noneMatch((key) -> key != null && this.values.isEntity(key))) {
+			return false;
+		}
+		List<Object> elements = new ArrayList<>(set);
+		if (set instanceof SortedSet<?> sorted) {
+			elements.sort((Comparator<Object>) sorted.comparator());
+			return !elements.equals(new ArrayList<>(set));
+		}
+		return !set.containsAll(elements);
 	}
 
 	@SuppressWarnings("ReferenceEquality") // The application can assign an equal
@@ -132,6 +189,7 @@ final class CollectionUpdate {
 		// Take a new snapshot, so that the flush neither writes nor removes an orphan.
 		this.state.postInitialize(this.collection, this.values.session());
 		this.collection.clearDirty();
+		EntityNotes.of(this.owner).markComplete(this.persister.getRole());
 	}
 
 	/** Return the entries of a map, or the elements of anything else by position. */

@@ -7,7 +7,9 @@ package io.github.redlock.internal.transaction.hibernate;
 
 import io.github.redlock.internal.core.options.MessageValues;
 import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.exception.SQLGrammarException;
 
+import org.springframework.dao.InvalidDataAccessResourceUsageException;
 import org.springframework.orm.ObjectOptimisticLockingFailureException;
 
 /** Creates the failures of a call whose entities cannot be brought up to date. */
@@ -18,7 +20,7 @@ final class Conflicts {
 
 	static RuntimeException bothChanged(EntityEntry entry, String attribute) {
 		return of(entry, "its attribute '" + attribute + "' has since been changed both in the database and by the"
-				+ " application. Change the entity only under the lock");
+				+ " application. Change the entity only under the lock. A trigger, a rounded value and your own SQL count as changes in the database");
 	}
 
 	/**
@@ -28,6 +30,17 @@ final class Conflicts {
 	static RuntimeException unsafe(EntityEntry entry, String reason) {
 		return of(entry, "it now differs from the database. It cannot be updated, because " + reason
 				+ ". Load it only under the lock, or detach it first");
+	}
+
+	static RuntimeException replaced(EntityEntry entry, String attribute) {
+		return of(entry, "the application has changed a former value of its attribute '" + attribute
+				+ "', which the lock had replaced with a newer one. Get that value from the entity under the lock");
+	}
+
+	static RuntimeException unreadable(EntityEntry entry, SQLGrammarException cause) {
+		return new InvalidDataAccessResourceUsageException("Cannot read the " + entry.getEntityName()
+				+ " entity again, which was loaded before the lock was acquired. If it only holds the result of a native"
+				+ " query, detach it before the lock, or use a projection instead", cause);
 	}
 
 	static RuntimeException deleted(EntityEntry entry) {

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 
 import io.github.redlock.internal.core.options.MessageValues;
 import io.github.redlock.internal.scope.DefaultLockHandle;
-import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ThreadScopes;
+import io.github.redlock.internal.transaction.hibernate.EntityNotes.Replaced;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.PersistenceException;
 import org.hibernate.Hibernate;
@@ -23,6 +23,10 @@ import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.FlushEntityEvent;
+import org.hibernate.event.spi.FlushEntityEventListener;
+import org.hibernate.event.spi.InitializeCollectionEvent;
+import org.hibernate.event.spi.InitializeCollectionEventListener;
 import org.hibernate.event.spi.LoadEvent;
 import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.event.spi.MergeContext;
@@ -32,13 +36,16 @@ import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.event.spi.PostLoadEventListener;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.util.ObjectUtils;
+
 /**
  * Observes the entities of one persistence unit. It records what a {@link SessionUpdate}
- * needs, and rejects the two uses of an older entity that an update cannot repair: saving
- * one that another session has loaded, and finding one whose row is gone. This class is
- * thread-safe.
+ * needs, and rejects the uses of an older entity that an update cannot repair: saving one
+ * that another session has loaded, finding one whose row is gone, and changing a value
+ * that was replaced. This class is thread-safe.
  */
-public final class EntityListener implements PostLoadEventListener, LoadEventListener, MergeEventListener {
+public final class EntityListener implements PostLoadEventListener, LoadEventListener, MergeEventListener,
+		FlushEntityEventListener, InitializeCollectionEventListener {
 
 	private static final String REPOSITORY = "org.springframework.data.jpa.repository.support.SimpleJpaRepository";
 
@@ -49,9 +56,9 @@ public final class EntityListener implements PostLoadEventListener, LoadEventLis
 
 	private final boolean declaresLocks;
 
-	private final Supplier<@Nullable LockScope> outermostLock;
+	private final Supplier<@Nullable DefaultLockHandle> outermostLock;
 
-	private EntityListener(boolean declaresLocks, Supplier<@Nullable LockScope> outermostLock) {
+	private EntityListener(boolean declaresLocks, Supplier<@Nullable DefaultLockHandle> outermostLock) {
 		this.declaresLocks = declaresLocks;
 		this.outermostLock = outermostLock;
 	}
@@ -63,13 +70,15 @@ public final class EntityListener implements PostLoadEventListener, LoadEventLis
 	 * @param outermostLock supplies the oldest lock of the current transaction
 	 */
 	public static void register(EntityManagerFactory factory, boolean declaresLocks,
-			Supplier<@Nullable LockScope> outermostLock) {
+			Supplier<@Nullable DefaultLockHandle> outermostLock) {
 		EventListenerRegistry registry = registryOf(factory);
 		EntityListener listener = new EntityListener(declaresLocks, outermostLock);
 		if (registry != null && REGISTERED.putIfAbsent(registry, listener) == null) {
 			registry.prependListeners(EventType.POST_LOAD, listener);
 			registry.prependListeners(EventType.MERGE, listener);
 			registry.appendListeners(EventType.LOAD, listener);
+			registry.appendListeners(EventType.INIT_COLLECTION, listener);
+			registry.appendListeners(EventType.FLUSH_ENTITY, listener);
 		}
 	}
 
@@ -120,10 +129,22 @@ public final class EntityListener implements PostLoadEventListener, LoadEventLis
 	}
 
 	@Override
+	public void onInitializeCollection(InitializeCollectionEvent event) {
+		Object owner = event.getCollection().getOwner();
+		EntityEntry entry = (owner != null) ? event.getSession().getPersistenceContextInternal().getEntry(owner) : null;
+		EntityNotes notes = (entry != null) ? EntityNotes.find(entry) : null;
+		String role = event.getCollection().getRole();
+		if (notes != null && role != null) {
+			notes.markComplete(role);
+		}
+	}
+
+	@Override
 	public void onLoad(LoadEvent event, LoadType type) {
 		Object found = event.getResult();
-		if (LoadEventListener.GET.equals(type) && found != null && Hibernate.isInitialized(found)
-				&& ThreadScopes.get().holdsLock()) {
+		if ((LoadEventListener.GET.equals(type) || LoadEventListener.LOAD.equals(type)) && found != null
+				&& Hibernate.isInitialized(found)
+				&& (ThreadScopes.get().holdsLock() || this.outermostLock.get() != null)) {
 			EntityEntry entry = event.getSession().getPersistenceContextInternal().getEntry(Hibernate.unproxy(found));
 			if (entry != null && EntityNotes.of(entry).deleted) {
 				throw Conflicts.deleted(entry);
@@ -132,33 +153,55 @@ public final class EntityListener implements PostLoadEventListener, LoadEventLis
 	}
 
 	@Override
+	public void onFlushEntity(FlushEntityEvent event) {
+		EntityNotes notes = EntityNotes.find(event.getEntityEntry());
+		if (notes == null) {
+			return;
+		}
+		// After a soft delete, the update would still find a row.
+		if (notes.deleted && !ObjectUtils.isEmpty(event.getDirtyProperties())) {
+			throw Conflicts.deleted(event.getEntityEntry());
+		}
+		for (Replaced replaced : notes.replaced()) {
+			if (!new AttributeValues(event.getSession()).same(replaced.type(), replaced.value(), replaced.copy())) {
+				throw Conflicts.replaced(event.getEntityEntry(), replaced.attribute());
+			}
+		}
+	}
+
+	@Override
 	public void onMerge(MergeEvent event) {
-		LockScope lock = this.outermostLock.get();
+		checkMerge(event, false);
+	}
+
+	@Override
+	public void onMerge(MergeEvent event, MergeContext copiedAlready) {
+		checkMerge(event, true);
+	}
+
+	private void checkMerge(MergeEvent event, boolean cascaded) {
+		DefaultLockHandle lock = this.outermostLock.get();
 		if (lock == null || !Hibernate.isInitialized(event.getOriginal())) {
 			return;
 		}
 		Object entity = Hibernate.unproxy(event.getOriginal());
 		if (!event.getSession().getPersistenceContextInternal().isEntryFor(entity)
-				&& this.loads.isOlderThan(entity, lock.sequence()) && !isDeleting()) {
+				&& this.loads.isOlderThan(entity, lock.sequence()) && (cascaded || !isDeleting())) {
 			throw new IllegalStateException("Cannot save a " + entity.getClass().getName()
-					+ " entity under the lock on " + MessageValues.format(lock.handle().resources().toString())
+					+ " entity under the lock on " + MessageValues.format(lock.resources().toString())
 					+ ", because it was loaded before that lock and could overwrite any change since then. Pass its ID"
 					+ " and load the entity under the lock, or add @Version");
 		}
 	}
 
 	/**
-	 * Spring Data merges a detached entity in order to delete it, which writes no value.
+	 * Spring Data merges a detached entity in order to delete it, which writes none of
+	 * its values. An entity that the merge cascades to can survive.
 	 */
 	private static boolean isDeleting() {
 		return StackWalker.getInstance()
 			.walk((frames) -> frames.filter((frame) -> frame.getClassName().equals(REPOSITORY))
 				.anyMatch((frame) -> frame.getMethodName().startsWith("delete")));
-	}
-
-	@Override
-	public void onMerge(MergeEvent event, MergeContext copiedAlready) {
-		onMerge(event);
 	}
 
 }

@@ -5,11 +5,15 @@
 
 package io.github.redlock.internal.transaction.hibernate;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import org.hibernate.Hibernate;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.EntityEntryExtraState;
 import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -37,13 +41,22 @@ final class EntityNotes implements EntityEntryExtraState {
 	 */
 	@Nullable Object @Nullable [] readOnlyState;
 
+	private List<Replaced> replaced = List.of();
+
+	/** The roles of the collections that were loaded on their own, and so as a whole. */
+	private List<String> complete = List.of();
+
 	private @Nullable EntityEntryExtraState next;
 
 	private EntityNotes() {
 	}
 
+	static @Nullable EntityNotes find(EntityEntry entry) {
+		return entry.getExtraState(EntityNotes.class);
+	}
+
 	static EntityNotes of(EntityEntry entry) {
-		EntityNotes notes = entry.getExtraState(EntityNotes.class);
+		EntityNotes notes = find(entry);
 		if (notes == null) {
 			notes = new EntityNotes();
 			entry.addExtraState(notes);
@@ -67,6 +80,23 @@ final class EntityNotes implements EntityEntryExtraState {
 		return this.readAfter >= lockSequence && (this.readAfterFencing || !afterFencing);
 	}
 
+	void markComplete(String role) {
+		this.complete = Stream.concat(this.complete.stream(), Stream.of(role)).distinct().toList();
+	}
+
+	boolean isComplete(String role) {
+		return this.complete.contains(role);
+	}
+
+	void addReplaced(Replaced value) {
+		this.replaced = Stream.concat(this.replaced.stream(), Stream.of(value)).toList();
+	}
+
+	/** Return the mutable values that the entity no longer has. */
+	List<Replaced> replaced() {
+		return this.replaced;
+	}
+
 	@Override
 	public void addExtraState(EntityEntryExtraState state) {
 		if (this.next == null) {
@@ -80,6 +110,15 @@ final class EntityNotes implements EntityEntryExtraState {
 	@Override
 	public <T extends EntityEntryExtraState> @Nullable T getExtraState(Class<T> type) {
 		return (this.next == null || type.isInstance(this.next)) ? type.cast(this.next) : this.next.getExtraState(type);
+	}
+
+	/**
+	 * A mutable value, such as an embeddable, that an update has replaced. The
+	 * application can still have it, and a change to it would be lost.
+	 *
+	 * @param copy the value as it was at that time
+	 */
+	record Replaced(String attribute, Type type, Object value, @Nullable Object copy) {
 	}
 
 }

@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.transaction.hibernate;
 
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,10 +18,12 @@ import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.SessionBuilder;
+import org.hibernate.SessionFactory;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.engine.spi.BatchFetchQueue;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.exception.SQLGrammarException;
 import org.hibernate.internal.FilterImpl;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.CollectionType;
@@ -62,9 +65,17 @@ final class RowReader {
 			if (autoCommit) {
 				connection.setAutoCommit(false);
 			}
-			try (Session session = open(original, original.getFactory().withOptions().connection(connection))) {
+			else if (!original.isTransactionInProgress()
+					&& connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
+				// The request's earlier query has left its snapshot on the connection.
+				connection.commit();
+			}
+			try (Session session = open(original, connection)) {
 				RowReader reader = new RowReader(session.unwrap(SessionImplementor.class));
 				ACTIVE.set(reader);
+				// Some filters are enabled automatically.
+				List.copyOf(reader.session.getLoadQueryInfluencers().getEnabledFilterNames())
+					.forEach(session::disableFilter);
 				original.getLoadQueryInfluencers().getEnabledFilters().values().forEach(reader::enable);
 				work.accept(reader);
 			}
@@ -77,7 +88,10 @@ final class RowReader {
 		});
 	}
 
-	private static Session open(SessionImplementor original, SessionBuilder builder) {
+	private static Session open(SessionImplementor original, Connection connection) {
+		// The implementor's own method has another return type in each version.
+		SessionFactory factory = original.getFactory();
+		SessionBuilder builder = factory.withOptions().connection(connection);
 		Object tenant = original.getTenantIdentifierValue();
 		Session session = ((tenant != null) ? builder.tenantIdentifier(tenant) : builder).autoJoinTransactions(false)
 			.openSession();
@@ -109,13 +123,22 @@ final class RowReader {
 		for (EntityEntry entry : entries) {
 			Object row = this.session.getPersistenceContextInternal().getEntity(entry.getEntityKey());
 			if (row == null || !Hibernate.isInitialized(row)) {
-				row = Hibernate.unproxy(this.session.internalLoad(entry.getEntityName(), entry.getId(), true, true));
+				row = load(entry);
 			}
 			rows.add(entry.getPersister().isInstance(row) ? row : null);
 		}
 		// A batch of collections would include those that the application has not loaded.
 		this.session.setFetchBatchSize(1);
 		return rows;
+	}
+
+	private @Nullable Object load(EntityEntry entry) {
+		try {
+			return Hibernate.unproxy(this.session.internalLoad(entry.getEntityName(), entry.getId(), true, true));
+		}
+		catch (SQLGrammarException ex) {
+			throw Conflicts.unreadable(entry, ex);
+		}
 	}
 
 	/** Return the values of a row, as they were before any {@code @PostLoad} method. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 
 import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
@@ -54,6 +55,7 @@ final class SessionUpdate {
 					&& !EntityNotes.of(entry).isCurrent(lockSequence, fenced)) {
 				this.entities.add(each.getKey());
 				this.entries.add(entry);
+				InverseReferences.settle(each.getKey(), entry, this.context);
 			}
 		}
 	}
@@ -72,28 +74,25 @@ final class SessionUpdate {
 
 	private void update(RowReader reader) {
 		List<@Nullable Object> rows = reader.read(this.entries);
-		IdentityHashMap<Object, List<PersistentCollection<?>>> collections = loadedCollections();
-		List<EntityUpdate> changed = new ArrayList<>(0);
+		List<EntityUpdate> updates = new ArrayList<>(rows.size());
 		for (int i = 0; i < rows.size(); i++) {
-			Object entity = this.entities.get(i);
 			EntityEntry entry = this.entries.get(i);
 			Object row = rows.get(i);
+			// A lazy collection would repeat the query that found its owner, which may no
+			// longer match, and then be empty.
+			this.context.getBatchFetchQueue().removeSubselect(entry.getEntityKey());
 			// A deleted entity stays in the session, so that writing it fails.
-			EntityNotes.of(entry).deleted = row == null;
+			EntityNotes.of(entry).deleted = row == null && entry.getLockMode() != LockMode.WRITE;
 			if (row != null) {
-				EntityUpdate update = new EntityUpdate(entity, entry, this.values);
-				boolean differs = update.applyFrom(row, reader);
-				for (PersistentCollection<?> collection : collections.getOrDefault(entity, List.of())) {
-					differs |= new CollectionUpdate(collection, this.context.getCollectionEntry(collection), entry,
-							this.values)
-						.applyFrom(row, reader);
-				}
-				if (differs) {
-					changed.add(update);
-				}
+				updates.add(new EntityUpdate(this.entities.get(i), entry, row, this.values));
 			}
 		}
-		changed.forEach(EntityUpdate::repeatPostLoad);
+		updates.forEach((update) -> update.updateAttributes(reader));
+		// The place of an entity in a set can depend on its new values.
+		IdentityHashMap<Object, List<PersistentCollection<?>>> collections = loadedCollections();
+		updates.forEach(
+				(update) -> update.updateCollections(collections.getOrDefault(update.entity(), List.of()), reader));
+		updates.forEach(EntityUpdate::repeatPostLoad);
 	}
 
 	/** Return the collections that were loaded from the database, by owner. */
