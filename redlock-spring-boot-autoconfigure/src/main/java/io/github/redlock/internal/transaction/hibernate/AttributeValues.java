@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 record AttributeValues(SessionImplementor session) {
 
 	boolean same(Type type, @Nullable Object first, @Nullable Object second) {
+		// Most values are unchanged, and a large session has many.
+		if ((first == null || first instanceof Number || first instanceof String) && Objects.equals(first, second)) {
+			return true;
+		}
 		return Objects.equals(comparable(type, first), comparable(type, second));
 	}
 
