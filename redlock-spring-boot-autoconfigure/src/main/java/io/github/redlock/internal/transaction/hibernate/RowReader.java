@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowReader {
 
-	private static final int BATCH_SIZE = 500;
+	private static final int BATCH_SIZE = 1000;
 
 	private static final ThreadLocal<@Nullable RowReader> ACTIVE = new ThreadLocal<>();
 
@@ -97,7 +97,6 @@ final class RowReader {
 			.openSession();
 		session.setHibernateFlushMode(FlushMode.MANUAL);
 		session.setCacheMode(CacheMode.IGNORE);
-		session.setDefaultReadOnly(true);
 		return session;
 	}
 
