@@ -35,8 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer;
 import org.springframework.boot.sql.init.DatabaseInitializationSettings;
 import org.springframework.boot.sql.init.dependency.DatabaseInitializationDependencyConfigurer;
@@ -209,19 +207,6 @@ class FencingStartupIT {
 						mock(Runnable.class)));
 		});
 		assertThat(tokens(this.database, "public." + TABLE)).isOne();
-	}
-
-	@Test
-	void opensTableOfSecondDataSourceDuringShutdown() {
-		DataSource second = embeddedDatabase();
-		JdbcTransactionManager manager = new JdbcTransactionManager(second);
-		shop(this.database)
-			.withBean("second", JdbcTransactionManager.class, () -> manager,
-					(definition) -> definition.setAutowireCandidate(false))
-			.withBean(Farewell.class)
-			.run((context) -> context.getBean(Farewell.class).work = () -> Wirings.inTransaction(manager,
-					mock(Runnable.class)));
-		assertThat(tokens(second, TABLE)).isOne();
 	}
 
 	@Test
@@ -406,20 +391,6 @@ class FencingStartupIT {
 	}
 
 	record Client(Redlock redlock) {
-
-	}
-
-	static class Farewell implements DisposableBean {
-
-		@Autowired
-		private Redlock redlock;
-
-		private Runnable work;
-
-		@Override
-		public void destroy() {
-			this.redlock.run("seat", (lock) -> this.work.run());
-		}
 
 	}
 

@@ -161,8 +161,8 @@ final class CollectionUpdate {
 		return !set.containsAll(elements);
 	}
 
-	@SuppressWarnings("ReferenceEquality") // The application can assign an equal
-											// collection.
+	/** Assigning another collection is a change too, even if it is equal. */
+	@SuppressWarnings("ReferenceEquality")
 	private boolean isPending(List<Element> loaded) {
 		return this.attribute.current != this.collection.getValue()
 				|| !count(loaded).equals(count(elements(this.collection.getValue())));
