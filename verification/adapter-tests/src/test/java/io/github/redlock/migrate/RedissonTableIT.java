@@ -48,6 +48,9 @@ class RedissonTableIT {
 
 	private static final LockOptions NO_WAIT = LockOptions.builder().waitTime(Duration.ZERO).build();
 
+	/** Lets a transaction commit after a handle was released inside it. */
+	private static final LockOptions NOT_KEPT = NO_WAIT.toBuilder().releaseAfterTransaction(false).build();
+
 	private static final ThreadLocal<String> TENANT = ThreadLocal.withInitial(() -> "first");
 
 	private static RedisServer server;
@@ -150,7 +153,7 @@ class RedissonTableIT {
 		plain.trySetPermits(1);
 		RPermitExpirableSemaphore expirable = redisson.getPermitExpirableSemaphore("expirable");
 		expirable.trySetPermits(1);
-		assertThat(Behavior.of(callWithHandle(redlock.getSemaphore("permits", 1)::tryAcquire)))
+		assertThat(Behavior.of(callWithHandle(redlock.getSemaphore("permits", 1, NOT_KEPT)::tryAcquire)))
 			.isEqualTo(Behavior.of(call(plain::tryAcquire, plain::release)))
 			.isEqualTo(Behavior.of((work) -> Optional.ofNullable(expirable.tryAcquire()).map((permit) -> {
 				work.run();
@@ -163,7 +166,7 @@ class RedissonTableIT {
 		RLock lock = redisson.getLock("async");
 		assertThat(Behavior.of(call(() -> lock.tryLockAsync().get(), lock::unlock)))
 			.isEqualTo(new Behavior(true, true, false));
-		assertThat(Behavior.of(callWithHandle(() -> redlock.tryAcquireAsync(List.of("async"), NO_WAIT).join())))
+		assertThat(Behavior.of(callWithHandle(() -> redlock.tryAcquireAsync(List.of("async"), NOT_KEPT).join())))
 			.isEqualTo(new Behavior(true, false, false));
 	}
 
