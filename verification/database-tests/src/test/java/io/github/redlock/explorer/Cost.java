@@ -44,7 +44,8 @@ enum Cost {
 	/**
 	 * The snapshot lacks the opponent's commit. It was taken before the lock or, on
 	 * PostgreSQL and H2, before the wait for a former holder. After a lost key, that
-	 * holder can also commit while the library fences another resource first.
+	 * holder can also commit while the library fences another resource first, or finds
+	 * that a deadlock has unlocked the row of an outer transaction.
 	 */
 	STALE_SNAPSHOT,
 
@@ -104,8 +105,9 @@ enum Cost {
 				&& is(error, OptimisticLockingFailureException.class, "The snapshot of this transaction");
 		boolean fencesOtherResource = run.has(Event.LOST_KEY)
 				&& actor.program.allSteps().flatMap((step) -> step.resources().stream()).distinct().count() > 1;
+		boolean checksOuterRow = run.has(Event.LOST_KEY) && actor.program.has(Word.DEADLOCK);
 		boolean snapshotPrecedesRow = snapshots && !run.setup().database().usesInnoDb()
-				&& (run.has(Event.WAIT_FOR_ROW) || fencesOtherResource);
+				&& (run.has(Event.WAIT_FOR_ROW) || fencesOtherResource || checksOuterRow);
 		return switch (this) {
 			case LOCK_IS_HELD -> run.has(Event.CONTENTION)
 					&& (error instanceof LockContentionException || error instanceof Actor.LockIsHeld);
