@@ -77,6 +77,16 @@ class PoolerIT {
 	}
 
 	@Test
+	void createsTableBehindPgpoolWhileStandbyLags() {
+		DatabaseServer standby = this.opened.add(this.database.standby());
+		standby.jdbc().execute("SELECT pg_wal_replay_pause()");
+		Stock stock = start(this.opened.add(this.database.pgpool(standby)).url()).getBean(Stock.class);
+		stock.locked(stock::sell);
+		assertThat(sold()).isOne();
+		assertThat(this.admin.queryForList("SELECT * FROM redlock_fence")).hasSize(1);
+	}
+
+	@Test
 	void cleanupLeavesIsolationOfOtherClientsAloneBehindPgBouncer() throws SQLException {
 		this.admin.execute("ALTER DATABASE postgres SET default_transaction_isolation = 'serializable'");
 		DatabaseServer pooler = this.opened.add(this.database.pgbouncer());

@@ -7,7 +7,6 @@ package io.github.redlock.internal.transaction.fencing;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -112,11 +111,14 @@ final class FencingTableCheck {
 				FencingStatements.storeArguments(this.key, token, VERSION));
 	}
 
+	/**
+	 * Count with an update, because a proxy can send a query to a replica, which may not
+	 * have a new table yet.
+	 */
 	private int countRows() throws SQLException {
-		try (Statement statement = this.connection.createStatement();
-				ResultSet count = statement.executeQuery(
-						"SELECT COUNT(*) FROM " + this.sql.table + " WHERE resource_key = '" + this.key + "'")) {
-			return count.next() ? count.getInt(1) : 0;
+		try (Statement statement = this.connection.createStatement()) {
+			return statement.executeUpdate(
+					"UPDATE " + this.sql.table + " SET version = version + 1 WHERE resource_key = '" + this.key + "'");
 		}
 	}
 
