@@ -50,7 +50,7 @@ public final class CurrentLock {
 	 * @return the lock, or empty if the current thread holds no lock
 	 */
 	public static Optional<LockHandle> find() {
-		return ThreadScopes.get().stack().current();
+		return ThreadScopes.get().stackOfCaller().current();
 	}
 
 	/**
@@ -64,7 +64,7 @@ public final class CurrentLock {
 	 */
 	public static void assertLocked(String... resources) {
 		get();
-		ThreadScopes.get().stack().assertLocked(List.of(resources));
+		ThreadScopes.get().stackOfCaller().assertLocked(List.of(resources));
 	}
 
 	/**

@@ -27,6 +27,11 @@ import java.util.concurrent.locks.Lock;
  * dies. If it is known to be lost, {@code unlock()} throws a {@link LockLostException}.
  * Instances are thread-safe.
  * <p>
+ * A task that a {@link java.util.concurrent.ForkJoinPool} runs on the thread of a waiting
+ * holder is another caller, and cannot wait for that holder. In such a task,
+ * {@code tryLock} returns {@code false} at once, and a call without a time limit throws a
+ * {@link LockContentionException}.
+ * <p>
  * Do not leave a fenced lock without a lease time locked when a {@code REQUIRES_NEW} or
  * {@code NOT_SUPPORTED} method returns to a read-write transaction that does not hold it.
  * That transaction cannot be fenced, so its commit throws an
