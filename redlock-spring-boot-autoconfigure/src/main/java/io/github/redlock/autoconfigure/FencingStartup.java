@@ -157,8 +157,7 @@ final class FencingStartup implements SmartInitializingSingleton {
 		if (this.mode == FencingMode.REQUIRED) {
 			qualifiers.add(DeclaredLocks.DEFAULT_MANAGER);
 			// Create the lazy or scoped default manager, so that it can be checked. If it
-			// has no
-			// database, another manager may have one.
+			// has no database, another manager may have one.
 			if (!(defaultManager() instanceof PlatformTransactionManager manager)
 					|| ManagedDatabase.dataSourceOf(manager) == null) {
 				this.beanFactory.getBeansOfType(PlatformTransactionManager.class);
