@@ -6,10 +6,13 @@
 package io.github.redlock.internal.aop;
 
 import java.lang.reflect.Proxy;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
@@ -27,6 +30,18 @@ public final class LockedBeans {
 		return Stream.of(beanFactory.getBeanDefinitionNames())
 			.filter((name) -> lockedTypes(beanFactory, name).findAny().isPresent())
 			.toArray(String[]::new);
+	}
+
+	/**
+	 * Return each type that has locked methods, with the definition of its first bean.
+	 */
+	public static Map<Class<?>, BeanDefinition> definitions(ConfigurableListableBeanFactory beanFactory) {
+		Map<Class<?>, BeanDefinition> definitions = new LinkedHashMap<>();
+		for (String name : beanFactory.getBeanDefinitionNames()) {
+			lockedTypes(beanFactory, name)
+				.forEach((type) -> definitions.putIfAbsent(type, beanFactory.getMergedBeanDefinition(name)));
+		}
+		return definitions;
 	}
 
 	/**

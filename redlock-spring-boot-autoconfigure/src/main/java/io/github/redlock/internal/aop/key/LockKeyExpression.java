@@ -75,7 +75,7 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 		if (!StringUtils.hasText(text)) {
 			throw method.description().invalid("key", text, "is blank", "Specify a value or remove the attribute");
 		}
-		boolean literal = text.chars().noneMatch((character) -> EXPRESSION_CHARACTERS.indexOf(character) >= 0);
+		boolean literal = isLiteral(text);
 		if (literal && method.parameterNames()
 			.stream()
 			.anyMatch((name) -> text.equals(name) || text.startsWith(name + "."))) {
@@ -86,6 +86,10 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 		}
 		LockExpression expression = LockExpression.parse("key", literal ? "'" + text + "'" : text, method, classLoader);
 		return new LockKeyExpression(expression, nullPattern(expression.node()));
+	}
+
+	static boolean isLiteral(String text) {
+		return text.chars().noneMatch((character) -> EXPRESSION_CHARACTERS.indexOf(character) >= 0);
 	}
 
 	/**

@@ -8,6 +8,7 @@ package io.github.redlock.internal.aop.validation;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.github.redlock.internal.aop.LockAnnotations;
 
@@ -28,11 +29,13 @@ import org.springframework.util.ObjectUtils;
  */
 final class LifecycleMethods {
 
-	private static final List<String> ANNOTATIONS = List.of("jakarta.annotation.PostConstruct",
-			"jakarta.annotation.PreDestroy", "javax.annotation.PostConstruct", "javax.annotation.PreDestroy",
-			"org.springframework.beans.factory.annotation.Autowired",
+	private static final List<String> INITIALIZERS = List.of("jakarta.annotation.PostConstruct",
+			"javax.annotation.PostConstruct", "org.springframework.beans.factory.annotation.Autowired",
 			"org.springframework.beans.factory.annotation.Value", "jakarta.inject.Inject", "javax.inject.Inject",
 			"jakarta.annotation.Resource", "javax.annotation.Resource");
+
+	private static final List<String> DESTROYERS = List.of("jakarta.annotation.PreDestroy",
+			"javax.annotation.PreDestroy");
 
 	private LifecycleMethods() {
 	}
@@ -46,13 +49,21 @@ final class LifecycleMethods {
 	 */
 	static Optional<String> reason(Method method, Class<?> type, BeanDefinition definition) {
 		MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
-		return ANNOTATIONS.stream()
+		return Stream.concat(INITIALIZERS.stream(), DESTROYERS.stream())
 			.filter(annotations::isPresent)
 			.findFirst()
 			.map((annotation) -> "it is annotated with @" + ClassUtils.getShortName(annotation))
 			.or(() -> callback(method, type).map((each) -> "it implements " + each.getSimpleName()))
 			.or(() -> (method.getParameterCount() == 0 && definition instanceof AbstractBeanDefinition known)
 					? initOrDestroyMethod(method.getName(), type, known) : Optional.empty());
+	}
+
+	/** Return whether the container calls a method while it creates the bean. */
+	static boolean isInitializer(Method method, Class<?> type, BeanDefinition definition) {
+		return INITIALIZERS.stream().anyMatch(MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)::isPresent)
+				|| callback(method, type).filter(InitializingBean.class::equals).isPresent()
+				|| (definition instanceof AbstractBeanDefinition known
+						&& ObjectUtils.containsElement(known.getInitMethodNames(), method.getName()));
 	}
 
 	/**

@@ -38,20 +38,8 @@ final class ScheduleChecks {
 	private @Nullable MethodDescription withoutHold;
 
 	ScheduleChecks(ConfigurableListableBeanFactory beanFactory) {
-		this.placeholders = (text) -> resolveIfDefined(beanFactory, text);
-	}
-
-	/**
-	 * A warning must not fail the startup. The scheduler reports an undefined property,
-	 * but only if scheduling is enabled.
-	 */
-	private static @Nullable String resolveIfDefined(ConfigurableListableBeanFactory beanFactory, String text) {
-		try {
-			return beanFactory.resolveEmbeddedValue(text);
-		}
-		catch (IllegalArgumentException ex) {
-			return text;
-		}
+		// The scheduler reports an undefined property, but only if scheduling is enabled.
+		this.placeholders = Placeholders.of(beanFactory)::apply;
 	}
 
 	void check(Method method, List<DistributedLockAttributes> locks) {

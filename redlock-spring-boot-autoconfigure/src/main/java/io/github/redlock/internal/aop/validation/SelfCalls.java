@@ -10,10 +10,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -46,7 +48,13 @@ final class SelfCalls {
 	/** The fields in which Kotlin saves local variables while a function is suspended. */
 	private static final Pattern SAVED_VARIABLE = Pattern.compile("L\\$\\d+");
 
+	/** The types with which code can hold one of this library's locks. */
+	private static final Pattern LOCK_API = Pattern.compile("io/github/redlock/(Redlock|LockHandle|Distributed\\w+)"
+			+ "|java/util/concurrent/locks/Lock|.*/\\w*(LockRegistry|LockProvider|LockingTaskExecutor)");
+
 	private final Class<?> beanClass;
+
+	private final Set<String> usersOfLockApi = new HashSet<>();
 
 	/** The bean's class, superclasses and interfaces, by their internal names. */
 	private final Map<String, Class<?>> types = new LinkedHashMap<>();
@@ -100,6 +108,11 @@ final class SelfCalls {
 		return bodies;
 	}
 
+	/** Return whether a method that has been read can lock without an annotation. */
+	boolean usesLockApi(Body body) {
+		return this.usersOfLockApi.contains(body.id());
+	}
+
 	/** Return the first parameter that can be the bean. */
 	private Optional<Type> beanParameter(String descriptor) {
 		return Stream.of(Type.getArgumentTypes(descriptor))
@@ -129,8 +142,17 @@ final class SelfCalls {
 			return this.name + this.descriptor;
 		}
 
+		String id() {
+			return this.owner + "." + signature();
+		}
+
 		boolean is(int flags) {
 			return (this.access & flags) != 0;
+		}
+
+		/** Kotlin does not mark all of its generated methods as synthetic. */
+		boolean isGenerated() {
+			return is(Opcodes.ACC_SYNTHETIC) || this.name.contains("$lambda");
 		}
 
 	}
@@ -201,6 +223,9 @@ final class SelfCalls {
 		@Override
 		public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
 			this.obtained.add(Type.getReturnType(descriptor));
+			if (LOCK_API.matcher(owner).matches()) {
+				SelfCalls.this.usersOfLockApi.add(this.body.id());
+			}
 			boolean constructor = name.equals("<init>");
 			if (constructor ? ANONYMOUS.matcher(owner).matches() : SelfCalls.this.types.containsKey(owner)) {
 				Optional<Type> receiver = (constructor || opcode == Opcodes.INVOKESTATIC) ? beanParameter(descriptor)

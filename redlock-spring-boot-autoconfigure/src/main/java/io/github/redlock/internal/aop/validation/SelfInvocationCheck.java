@@ -5,227 +5,228 @@
 
 package io.github.redlock.internal.aop.validation;
 
-import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
 
-import io.github.redlock.LockMode;
-import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.aop.validation.SelfCalls.Body;
 import io.github.redlock.internal.aop.validation.SelfCalls.Call;
-import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.asm.Opcodes;
-import org.springframework.asm.Type;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
 
 /**
- * Warns if a bean calls one of its own locked methods, which bypasses the proxy. The
- * check starts at each method that can be called from outside, with the locks that the
- * method declares, and follows its {@link SelfCalls} through private and generated
- * methods.
+ * Rejects a bean that calls one of its own locked methods, which bypasses the proxy. The
+ * check starts at each <em>entry</em>, which is a method that can be called from outside,
+ * with the locks that the entry declares, and follows its {@link SelfCalls}.
+ * <p>
+ * A call is accepted if the entry declares the same lock. It causes only a warning if the
+ * class does not show whether the call is wrong:
+ * <ul>
+ * <li>A lock on the way could be the same one, because it has an unknown key or is
+ * programmatic.</li>
+ * <li>The bean also calls the entry under such a lock, so it may have no other caller.
+ * </li>
+ * <li>The entry is a fallback or an initializer, which can be meant to run unlocked.</li>
+ * <li>The caller is inherited from Spring or the JDK, and may never run.</li>
+ * </ul>
  */
 final class SelfInvocationCheck {
 
-	private static final Logger logger = LoggerFactory.getLogger("io.github.redlock.selfinvocation");
+	static final String LOGGER_NAME = "io.github.redlock.selfinvocation";
+
+	private static final Logger logger = LoggerFactory.getLogger(LOGGER_NAME);
+
+	private static final String ACTION = "Move the locked method to another bean, or call it through a reference to this"
+			+ " bean that is injected with @Lazy. If the caller already holds the lock, or needs none, move the work to a"
+			+ " private method, and call that from both methods";
+
+	/** The annotations of methods that Spring calls from outside, without any lock. */
+	private static final List<String> HANDLERS = List.of("org.springframework.context.event.EventListener",
+			"org.springframework.messaging.handler.annotation.MessageMapping",
+			"org.springframework.web.bind.annotation.RequestMapping");
 
 	private final Class<?> beanClass;
 
-	private final SelfCalls reader;
+	private final BeanDefinition definition;
 
-	/** The methods of all types of the bean, in the order in which they are looked up. */
-	private final List<Body> bodies = new ArrayList<>();
+	private final BeanMethods methods;
 
-	private final Map<Body, Method> methods = new HashMap<>();
+	/** The methods that the bean calls itself, with the locks that it may hold then. */
+	private final Map<String, Set<DeclaredLock>> reached = new HashMap<>();
 
-	/** The methods that have been followed, with the locks that were held each time. */
-	private final Map<String, Set<Set<Lock>>> visited = new HashMap<>();
+	private final List<Bypass> bypasses = new ArrayList<>();
 
-	private final Set<String> mistakes = new LinkedHashSet<>();
-
-	private SelfInvocationCheck(Class<?> beanClass) {
+	private SelfInvocationCheck(Class<?> beanClass, BeanDefinition definition, UnaryOperator<String> placeholders) {
 		this.beanClass = beanClass;
-		this.reader = new SelfCalls(beanClass);
+		this.definition = definition;
+		this.methods = new BeanMethods(beanClass, placeholders);
 	}
 
-	/** Log the mistakes of the given bean classes. This method does not throw. */
-	static void warn(Collection<Class<?>> beanClasses) {
-		if (!logger.isWarnEnabled()) {
-			return;
-		}
-		Set<String> mistakes = new LinkedHashSet<>();
-		for (Class<?> type : beanClasses) {
+	/**
+	 * Check the classes of beans, and warn about the calls that may be correct.
+	 * @throws RedlockConfigurationException if a call runs without its lock
+	 */
+	static void check(Map<Class<?>, BeanDefinition> beans, UnaryOperator<String> placeholders) {
+		rejectWrongCalls(beans, placeholders).forEach((call) -> logger.warn(
+				"{} on the same object. Self-invocation bypasses the proxy, so that call acquires no lock. {}", call,
+				ACTION));
+	}
+
+	/**
+	 * Check the classes of beans. A class whose file cannot be read passes.
+	 * @param placeholders resolves the placeholders whose values are known
+	 * @return the descriptions of the calls that may be correct
+	 * @throws RedlockConfigurationException if a call runs without its lock
+	 */
+	static Set<String> rejectWrongCalls(Map<Class<?>, BeanDefinition> beans, UnaryOperator<String> placeholders) {
+		Set<String> wrong = new LinkedHashSet<>();
+		Set<String> doubtful = new LinkedHashSet<>();
+		beans.forEach((type, definition) -> {
 			try {
-				mistakes.addAll(new SelfInvocationCheck(type).run());
+				// In a default method of a JDK proxy, "this" is the proxy itself.
+				if (!type.isInterface()) {
+					SelfInvocationCheck check = new SelfInvocationCheck(type, definition, placeholders);
+					check.run().forEach((bypass) -> (check.isWrong(bypass) ? wrong : doubtful).add(bypass.description));
+				}
 			}
 			catch (RuntimeException | LinkageError ex) {
 				logger.debug("Cannot check {} for self-invocation", type.getName(), ex);
 			}
+		});
+		if (!wrong.isEmpty()) {
+			throw new RedlockConfigurationException("Self-invocation bypasses the proxy, so no lock would be acquired: "
+					+ String.join("; ", wrong) + ".", ACTION + ".");
 		}
-		mistakes
-			.forEach((mistake) -> logger.warn("{} on the same object. Self-invocation bypasses the proxy, so no lock is"
-					+ " acquired. Move the locked method to another bean, or call it through a reference to this bean that is"
-					+ " injected with @Lazy", mistake));
+		return doubtful;
 	}
 
-	private Set<String> run() {
-		for (Class<?> type : this.reader.types()) {
-			Map<String, Method> declared = Stream.of(type.getDeclaredMethods())
-				.collect(Collectors.toMap((method) -> method.getName() + Type.getMethodDescriptor(method),
-						(method) -> method));
-			for (Body body : read(Type.getInternalName(type))) {
-				this.bodies.add(body);
-				Optional.ofNullable(declared.get(body.signature()))
-					.ifPresent((method) -> this.methods.put(body, method));
-			}
-		}
-		List<Body> written = this.bodies.stream()
-			.filter((body) -> !isGenerated(body) && !body.is(Opcodes.ACC_STATIC))
-			.toList();
-		written.stream()
-			.filter((body) -> !body.is(Opcodes.ACC_PRIVATE) && !isOverridden(body))
-			.forEach((body) -> follow(body, body, 0, locksOf(body)));
+	private List<Bypass> run() {
+		this.methods.written()
+			.filter((body) -> !body.is(Opcodes.ACC_PRIVATE) && !this.methods.isOverridden(body))
+			.forEach(this::enter);
 		// The container can call an annotated private method too, such as a scheduled
 		// one.
-		written.stream()
-			.filter((body) -> body.is(Opcodes.ACC_PRIVATE) && !this.visited.containsKey(id(body)) && isAnnotated(body))
-			.forEach((body) -> follow(body, body, 0, Set.of()));
-		return this.mistakes;
+		this.methods.written()
+			.filter((body) -> body.is(Opcodes.ACC_PRIVATE) && !this.reached.containsKey(body.id()))
+			.filter((body) -> this.methods.method(body).filter((each) -> each.getAnnotations().length > 0).isPresent())
+			.forEach(this::enter);
+		return this.bypasses;
 	}
 
-	private List<Body> read(String internalName) {
-		try {
-			return internalName.startsWith("java/") ? List.of() : this.reader.read(internalName);
+	private void enter(Body entry) {
+		new Walk(entry).follow(entry, entry, 0, this.methods.locksOf(entry));
+	}
+
+	private boolean isWrong(Bypass bypass) {
+		Method entry = this.methods.method(bypass.entry).orElse(null);
+		if (entry == null || LifecycleMethods.isInitializer(entry, this.beanClass, this.definition) || isFallback(entry)
+				|| isInheritedFromFramework(bypass.entry) || isInheritedFromFramework(bypass.source)) {
+			return false;
 		}
-		catch (IOException | RuntimeException ex) {
-			logger.debug("Cannot check {} for self-invocation", internalName, ex);
-			return List.of();
+		Set<DeclaredLock> possible = new HashSet<>(bypass.held);
+		if (!isHandler(entry)) {
+			possible.addAll(this.reached.getOrDefault(bypass.entry.id(), Set.of()));
 		}
+		return bypass.needed.stream()
+			.anyMatch((needed) -> possible.stream().noneMatch((lock) -> lock.mayCover(needed)));
 	}
 
-	/**
-	 * Check the calls of a method.
-	 * @param source the method in the source code that the body belongs to
-	 * @param sourceLine the line that has called the body, which a stub reports as its
-	 * own
-	 */
-	private void follow(Body body, Body source, int sourceLine, Set<Lock> held) {
-		boolean stub = body.is(Opcodes.ACC_BRIDGE) || body.name().endsWith("$default")
-				|| body.name().startsWith("access$");
-		String visit = stub ? id(body) + id(source) + sourceLine : id(body);
-		if (!this.visited.computeIfAbsent(visit, (key) -> new HashSet<>()).add(held)) {
-			return;
-		}
-		for (Call call : body.calls()) {
-			int line = stub ? sourceLine : call.line();
-			if (!call.createsAnonymousClass()) {
-				resolve(call).ifPresent((target) -> check(call, target, source, line, held));
-			}
-			else if (call.onThis()) {
-				read(call.owner()).forEach((method) -> follow(method, source, line, held));
-			}
-		}
-	}
-
-	private void check(Call call, Body target, Body source, int line, Set<Lock> held) {
-		boolean helper = target.is(Opcodes.ACC_PRIVATE) && !target.is(Opcodes.ACC_STATIC);
-		if (!call.onThis() && !helper) {
-			return;
-		}
-		if (!locksOf(target).stream().allMatch((lock) -> held.contains(lock) || held.contains(lock.exclusive()))) {
-			this.mistakes.add(ClassUtils.convertResourcePathToClassName(source.owner()) + "." + source.name()
-					+ ((line > 0) ? " (line " + line + ")" : "") + " calls the locked method "
-					+ new MethodDescription(Objects.requireNonNull(this.methods.get(target))));
-		}
-		else if (helper || isGenerated(target) || target.is(Opcodes.ACC_STATIC) || isOverridden(target)) {
-			follow(target, isGenerated(target) ? source : target, line, held);
-		}
-	}
-
-	private Optional<Body> resolve(Call call) {
-		Optional<Body> named = this.bodies.stream()
-			.dropWhile((body) -> !body.owner().equals(call.owner()))
-			.filter((body) -> body.signature().equals(call.signature()))
-			.findFirst();
-		return (call.virtual() && named.filter((body) -> body.is(Opcodes.ACC_PRIVATE)).isEmpty())
-				? implementation(call.signature()) : named;
-	}
-
-	private Optional<Body> implementation(String signature) {
-		return this.bodies.stream()
-			.filter((body) -> body.signature().equals(signature)
-					&& !body.is(Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_ABSTRACT))
-			.findFirst();
-	}
-
-	/** Return whether only a {@code super} call can reach a method. */
-	private boolean isOverridden(Body body) {
-		// A bridge with a super call only makes the method of a package-private class
-		// public.
-		return this.methods.containsKey(body)
-				&& implementation(body.signature()).filter((first) -> !first.owner().equals(body.owner()))
-					.filter((first) -> !first.is(Opcodes.ACC_BRIDGE) || first.calls().stream().anyMatch(Call::virtual))
-					.isPresent();
-	}
-
-	/** Kotlin does not mark all of its generated methods as synthetic. */
-	private static boolean isGenerated(Body body) {
-		return body.is(Opcodes.ACC_SYNTHETIC) || body.name().contains("$lambda");
-	}
-
-	private boolean isAnnotated(Body body) {
-		Method method = this.methods.get(body);
-		return method != null && method.getAnnotations().length > 0;
-	}
-
-	private static String id(Body body) {
-		return body.owner() + "." + body.signature();
-	}
-
-	private Set<Lock> locksOf(Body body) {
-		Method method = this.methods.get(body);
-		if (method == null || isGenerated(body) || body.is(Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC)) {
-			return Set.of();
-		}
-		return LockAnnotations.findEffective(method, isOverridden(body) ? method.getDeclaringClass() : this.beanClass)
+	private boolean isFallback(Method entry) {
+		return LockAnnotations.lockedMethods(this.beanClass)
 			.stream()
-			.flatMap((annotation) -> Lock.of(annotation.synthesize(), method))
-			.collect(Collectors.toSet());
+			.flatMap((method) -> LockAnnotations.findEffective(method, this.beanClass).stream())
+			.anyMatch((annotation) -> annotation.getString("fallback").equals(entry.getName()));
+	}
+
+	private boolean isInheritedFromFramework(Body body) {
+		return this.methods.method(body)
+			.map(Method::getDeclaringClass)
+			// The packages of an application can also start with that of Spring.
+			.filter((type) -> !type.equals(this.beanClass) && LockAnnotations.lockedMethods(type).isEmpty())
+			.filter((type) -> type.getName().startsWith("org.springframework.") || type.getClassLoader() == null
+					|| type.getClassLoader().equals(ClassLoader.getPlatformClassLoader()))
+			.isPresent();
+	}
+
+	private static boolean isHandler(Method entry) {
+		return !LockAnnotations.schedules(entry).isEmpty()
+				|| HANDLERS.stream().anyMatch(MergedAnnotations.from(entry, SearchStrategy.TYPE_HIERARCHY)::isPresent);
 	}
 
 	/**
-	 * What makes two declarations the same lock. The values of keys are not known.
+	 * A call of a locked method whose locks are not known to be held.
 	 *
-	 * @param nodeSet the name of the node set, or an empty string for the default one
-	 * @param name the lock name, or else one key, or else the name of the method
+	 * @param source the method in the source code that contains the call
+	 * @param held the locks on the way from the entry
+	 * @param needed the locks of the called method
 	 */
-	private record Lock(String nodeSet, String name, LockMode mode) {
+	private record Bypass(Body entry, Body source, Set<DeclaredLock> held, Set<DeclaredLock> needed,
+			String description) {
+	}
 
-		static Stream<Lock> of(DistributedLock annotation, Method method) {
-			String nodeSet = annotation.redlock().equals(DefaultRedlockBuilder.DEFAULT_NAME) ? ""
-					: annotation.redlock();
-			Stream<String> names = !annotation.name().isEmpty() ? Stream.of(annotation.name())
-					: (annotation.key().length > 0) ? Stream.of(annotation.key()) : Stream.of(method.getName());
-			return names.map((name) -> new Lock(nodeSet, name, annotation.mode()));
+	/** Follows the calls of one entry. */
+	private final class Walk {
+
+		private final BeanMethods methods = SelfInvocationCheck.this.methods;
+
+		private final Set<List<Object>> visited = new HashSet<>();
+
+		private final Body entry;
+
+		Walk(Body entry) {
+			this.entry = entry;
 		}
 
-		Lock exclusive() {
-			return new Lock(this.nodeSet, this.name, LockMode.EXCLUSIVE);
+		/**
+		 * Check the calls of a method.
+		 * @param source the method in the source code that the body belongs to
+		 * @param sourceLine the line that has called the body, which a stub reports as
+		 * its own
+		 */
+		void follow(Body body, Body source, int sourceLine, Set<DeclaredLock> heldByCaller) {
+			boolean stub = body.is(Opcodes.ACC_BRIDGE) || body.name().endsWith("$default")
+					|| body.name().startsWith("access$");
+			if (!this.visited.add(List.of(stub ? body.id() + source.id() + sourceLine : body.id(), heldByCaller))) {
+				return;
+			}
+			Set<DeclaredLock> held = new HashSet<>(heldByCaller);
+			if (this.methods.locksProgrammatically(body)) {
+				held.add(DeclaredLock.PROGRAMMATIC);
+			}
+			for (Call call : body.calls()) {
+				for (Body target : this.methods.targets(call)) {
+					check(target, source, stub ? sourceLine : call.line(), held);
+				}
+			}
+		}
+
+		private void check(Body target, Body source, int line, Set<DeclaredLock> held) {
+			Set<DeclaredLock> needed = this.methods.locksOf(target);
+			SelfInvocationCheck.this.reached.computeIfAbsent(target.id(), (id) -> new HashSet<>()).addAll(held);
+			if (needed.stream().allMatch((each) -> held.stream().anyMatch((lock) -> lock.covers(each)))) {
+				boolean written = !target.isGenerated() && this.methods.method(target).isPresent();
+				follow(target, written ? target : source, line, held);
+				return;
+			}
+			String description = ClassUtils.convertResourcePathToClassName(source.owner()) + "." + source.name()
+					+ ((line > 0) ? " (line " + line + ")" : "") + " calls the locked method "
+					+ new MethodDescription(this.methods.method(target).orElseThrow());
+			SelfInvocationCheck.this.bypasses.add(new Bypass(this.entry, source, held, needed, description));
 		}
 
 	}

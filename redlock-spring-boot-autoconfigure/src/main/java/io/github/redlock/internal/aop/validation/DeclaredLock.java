@@ -1,0 +1,57 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.aop.validation;
+
+import java.lang.reflect.Method;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+import io.github.redlock.LockMode;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.internal.aop.key.KnownText;
+import io.github.redlock.internal.aop.key.MethodDescription;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
+
+/**
+ * A lock as far as its annotation reveals it. The values of keys are not known.
+ *
+ * @param nodeSet the name of the node set, which is empty for the default one
+ * @param name the lock name, or else one key, or else the name of the method
+ */
+record DeclaredLock(KnownText nodeSet, String name, KnownText resource, LockMode mode) {
+
+	/** A lock that code acquires without an annotation, and that can be any lock. */
+	static final DeclaredLock PROGRAMMATIC = new DeclaredLock(KnownText.NOTHING, "", KnownText.NOTHING,
+			LockMode.EXCLUSIVE);
+
+	/** Return one lock for each key of an annotation. */
+	static Stream<DeclaredLock> of(DistributedLock annotation, Method method, UnaryOperator<String> placeholders) {
+		String set = placeholders.apply(annotation.redlock());
+		KnownText nodeSet = KnownText.of(set.equals(DefaultRedlockBuilder.DEFAULT_NAME) ? "" : set);
+		String name = placeholders.apply(annotation.name());
+		if (annotation.key().length == 0) {
+			String resource = name.isEmpty() ? new MethodDescription(method).qualifiedName() : name;
+			return Stream.of(new DeclaredLock(nodeSet, resource, KnownText.of(resource), annotation.mode()));
+		}
+		KnownText prefix = KnownText.of(name.isEmpty() ? "" : name + ":");
+		return Stream.of(annotation.key())
+			.map(placeholders)
+			.map((key) -> new DeclaredLock(nodeSet, name.isEmpty() ? key : name,
+					prefix.followedBy(KnownText.ofKey(key)), annotation.mode()));
+	}
+
+	/** Return whether the holder of this lock can be the holder of the needed one. */
+	boolean mayCover(DeclaredLock needed) {
+		return this.nodeSet.mayEqual(needed.nodeSet) && this.resource.mayEqual(needed.resource)
+				&& (this.mode == LockMode.EXCLUSIVE || this.mode == needed.mode);
+	}
+
+	/** Return whether this lock may cover the needed one, and is also declared alike. */
+	boolean covers(DeclaredLock needed) {
+		return mayCover(needed) && this.name.equals(needed.name) && this.nodeSet.equals(needed.nodeSet);
+	}
+
+}
