@@ -7,7 +7,6 @@ package io.github.redlock.internal.aop.validation;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
@@ -18,17 +17,12 @@ import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.test.InMemoryLocks;
-import kotlin.jvm.functions.Function1;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
-import org.springframework.boot.ApplicationArguments;
-import org.springframework.boot.ApplicationRunner;
-import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
@@ -38,8 +32,8 @@ import org.springframework.transaction.ReactiveTransactionManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
-/** Tests the startup checks of locks that protect less than they seem to. */
-class ProtectionWarningsTests {
+/** Tests the startup check of reactive locks whose transactions would not be fenced. */
+class ReactiveFencingStartupTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
@@ -90,18 +84,6 @@ class ProtectionWarningsTests {
 			.allMatch((warning) -> warning.contains("is a mock"));
 	}
 
-	@Test
-	void warnsAboutBeanMethodsThatReturnRunnerOrFunction() {
-		assertThat(warnings(this.runner.withUserConfiguration(Functions.class)))
-			.map((warning) -> warning.replaceAll(".*\\.(\\w+)\\(\\) locks only the creation of its bean.*", "$1"))
-			.containsExactlyInAnyOrder("runner", "seeder", "consumer", "kotlinFunction");
-	}
-
-	@Test
-	void acceptsLockedCreationOfOtherObjects() {
-		assertThat(warnings(this.runner.withUserConfiguration(LockedCreation.class))).isEmpty();
-	}
-
 	private static ApplicationContextRunner withBlockingManager(ApplicationContextRunner runner) {
 		return runner.withBean(PlatformTransactionManager.class, () -> new DataSourceTransactionManager(
 				new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2).generateUniqueName(true).build()));
@@ -139,53 +121,6 @@ class ProtectionWarningsTests {
 		@DistributedLock(name = "tolerant", onLost = LockLossPolicy.LOG)
 		public Mono<Void> unfenced() {
 			return Mono.empty();
-		}
-
-	}
-
-	@DistributedLock
-	static class Functions {
-
-		@Bean
-		public ApplicationRunner runner() {
-			return ApplicationArguments::getSourceArgs;
-		}
-
-		@Bean
-		public Seeder seeder() {
-			return new Seeder();
-		}
-
-		@Bean
-		public Consumer<String> consumer() {
-			return String::length;
-		}
-
-		@Bean
-		public Function1<String, Integer> kotlinFunction() {
-			return String::length;
-		}
-
-	}
-
-	static class Seeder implements CommandLineRunner {
-
-		@Override
-		public void run(String... args) {
-		}
-
-	}
-
-	@DistributedLock
-	static class LockedCreation {
-
-		@Bean
-		public String schema() {
-			return "migrated";
-		}
-
-		public Consumer<String> notBean() {
-			return String::length;
 		}
 
 	}

@@ -9,32 +9,29 @@ import java.lang.reflect.Method;
 import java.util.List;
 
 import io.github.redlock.internal.aop.key.MethodDescription;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Warns about locked methods whose lock protects less than their code suggests. They are
- * not rejected, because the same declaration is correct in other applications.
+ * Rejects a lock on a {@code @Bean} method that returns a runner or a function. Such a
+ * lock would cover the creation of that object instead of its work.
  */
-final class ProtectionWarnings {
-
-	private static final Logger logger = LoggerFactory.getLogger(ProtectionWarnings.class);
+final class FactoryMethods {
 
 	private static final List<String> RUNNERS = List.of("org.springframework.boot.ApplicationRunner",
 			"org.springframework.boot.CommandLineRunner");
 
-	private ProtectionWarnings() {
+	private FactoryMethods() {
 	}
 
 	static void check(Method method) {
 		if (isRunnerOrFunction(method.getReturnType()) && AnnotatedElementUtils.hasAnnotation(method, Bean.class)) {
-			logger.warn("{} locks only the creation of its bean, so the {} that it returns runs without the lock."
-					+ " Remove the annotation, and call redlock.run or a locked method of another bean from that object",
-					new MethodDescription(method), method.getReturnType().getSimpleName());
+			throw new MethodDescription(method).unsupported(
+					"the lock would cover only the creation of the bean, so the "
+							+ method.getReturnType().getSimpleName() + " that the method returns would run without it",
+					"Remove the annotation, and call redlock.run or a locked method of another bean from that object");
 		}
 	}
 
