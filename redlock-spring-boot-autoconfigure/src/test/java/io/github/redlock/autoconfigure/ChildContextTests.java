@@ -5,13 +5,21 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
 import io.github.redlock.CurrentLock;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.internal.client.memory.InMemoryNodes;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.WebApplicationType;
@@ -22,10 +30,15 @@ import org.springframework.boot.context.annotation.UserConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
@@ -103,6 +116,69 @@ class ChildContextTests {
 
 	}
 
+	static class Probe implements BooleanSupplier {
+
+		@Override
+		@DistributedLock("probe")
+		public boolean getAsBoolean() {
+			return CurrentLock.find().isPresent();
+		}
+
+	}
+
+	@Lazy
+	static class CircularProbe extends Probe {
+
+		@Autowired
+		BooleanSupplier self;
+
+	}
+
+	static class PrototypeUser {
+
+		@Autowired
+		@Qualifier("prototype")
+		BooleanSupplier probe;
+
+	}
+
+	@Lazy
+	static class LaterBeans {
+
+		@Bean
+		Probe lazy() {
+			return new Probe();
+		}
+
+		@Bean
+		Object hidden() {
+			return new Probe();
+		}
+
+		@Bean
+		@Scope("prototype")
+		Probe prototype() {
+			return new Probe();
+		}
+
+		@Bean
+		@Scope(value = "prototype", proxyMode = ScopedProxyMode.TARGET_CLASS)
+		Probe scoped() {
+			return new Probe();
+		}
+
+		@Bean
+		BooleanSupplier otherProxy() {
+			return (BooleanSupplier) new ProxyFactory(new Probe()).getProxy();
+		}
+
+		@Bean
+		BooleanSupplier unlocked() {
+			return () -> false;
+		}
+
+	}
+
 	private static void assertSharesLocksWithParent(ConfigurableApplicationContext child) {
 		ChildService service = child.getBean(ChildService.class);
 		assertThat(service.isLocked()).isTrue();
@@ -153,6 +229,69 @@ class ChildContextTests {
 				}
 				assertThat(parent.getBean(ParentService.class).lockedResourceCount()).isEqualTo(1);
 			});
+	}
+
+	private static void withChild(Consumer<AnnotationConfigApplicationContext> test) {
+		new ApplicationContextRunner().withConfiguration(UserConfigurations.of(Parent.class))
+			.withPropertyValues(PROPERTIES)
+			.run((parent) -> {
+				try (AnnotationConfigApplicationContext child = new AnnotationConfigApplicationContext()) {
+					child.setParent(parent);
+					test.accept(child);
+				}
+			});
+	}
+
+	private static void assertRejected(ThrowingCallable action) {
+		assertThatException().isThrownBy(action)
+			.withMessageContainingAll("Probe.getAsBoolean()", "is in a child context")
+			.withStackTraceContaining("@ImportAutoConfiguration");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "lazy", "hidden", "prototype", "scoped", "otherProxy" })
+	void rejectsLaterBeanInChildWithoutAutoConfiguration(String name) {
+		withChild((child) -> {
+			child.register(LaterBeans.class);
+			child.refresh();
+			assertThat(child.getBean("unlocked", BooleanSupplier.class).getAsBoolean()).isFalse();
+			assertRejected(() -> child.getBean(name, BooleanSupplier.class).getAsBoolean());
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "lazy", "hidden", "prototype", "scoped" })
+	void locksLaterBeanInChildThatAppliesAdvisorOfParent(String name) {
+		withChild((child) -> {
+			child.register(LaterBeans.class, DefaultAdvisorAutoProxyCreator.class, PrototypeUser.class);
+			child.refresh();
+			assertThat(child.getBean(name, BooleanSupplier.class).getAsBoolean()).isTrue();
+		});
+	}
+
+	@Test
+	void locksLazyBeanOfCircularReferenceInChildThatAppliesAdvisorOfParent() {
+		withChild((child) -> {
+			child.register(CircularProbe.class, DefaultAdvisorAutoProxyCreator.class);
+			child.refresh();
+			assertThat(child.getBean(BooleanSupplier.class).getAsBoolean()).isTrue();
+		});
+	}
+
+	@Test
+	void rejectsPrototypeThatChildHasAlreadyInjected() {
+		withChild((child) -> {
+			child.register(LaterBeans.class, PrototypeUser.class);
+			assertRejected(child::refresh);
+		});
+	}
+
+	@Test
+	void rejectsEagerBeanWhoseJdkProxyLacksLock() {
+		withChild((child) -> {
+			child.registerBean(BooleanSupplier.class, () -> new LaterBeans().otherProxy());
+			assertRejected(child::refresh);
+		});
 	}
 
 	@Test

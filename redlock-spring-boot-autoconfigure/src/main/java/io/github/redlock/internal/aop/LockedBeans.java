@@ -52,9 +52,11 @@ public final class LockedBeans {
 	 */
 	public static Stream<Class<?>> lockedTypes(ConfigurableListableBeanFactory beanFactory, String beanName) {
 		Class<?> type = AutoProxyUtils.determineTargetClass(beanFactory, beanName);
-		if (type == null) {
-			return Stream.empty();
-		}
+		return (type != null) ? lockedTypes(type) : Stream.empty();
+	}
+
+	/** Return the types with locked methods of a bean that has the given class. */
+	public static Stream<Class<?>> lockedTypes(Class<?> type) {
 		Class<?> userClass = ClassUtils.getUserClass(type);
 		List<Class<?>> types = Proxy.isProxyClass(userClass) ? List.of(userClass.getInterfaces()) : List.of(userClass);
 		return types.stream().filter((each) -> !LockAnnotations.lockedMethods(each).isEmpty());

@@ -1,0 +1,91 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.aop.validation;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+import io.github.redlock.internal.aop.DistributedLockAdvisor;
+import io.github.redlock.internal.aop.LockAnnotations;
+import io.github.redlock.internal.aop.LockedBeans;
+import io.github.redlock.internal.aop.key.MethodDescription;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.target.AbstractBeanFactoryBasedTargetSource;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
+
+/**
+ * Rejects each bean that has locked methods, but no lock advice, when it is created. It
+ * serves a context that lacks the lock auto-configuration. It must be the last
+ * post-processor, because an auto-proxy creator can still apply the advisor of a parent
+ * context. Thread-safe.
+ */
+public final class UnproxiedBeans implements SmartInstantiationAwareBeanPostProcessor {
+
+	private final String reason;
+
+	private final String action;
+
+	/** The beans of circular references, whose proxy no later callback receives. */
+	private final Set<String> proxiedEarly = ConcurrentHashMap.newKeySet();
+
+	/**
+	 * Create a post-processor.
+	 * @param reason why a bean has no lock advice, as a predicate of that bean
+	 * @param action the fix
+	 */
+	public UnproxiedBeans(String reason, String action) {
+		this.reason = reason;
+		this.action = action;
+	}
+
+	/**
+	 * Return whether the bean is a proxy that includes the lock advisor. An opaque proxy
+	 * does not expose its advisors, so it is assumed to include the lock advisor.
+	 */
+	static boolean isLocked(@Nullable Object bean) {
+		if (bean instanceof Advised proxy) {
+			return Stream.of(proxy.getAdvisors()).anyMatch(DistributedLockAdvisor.class::isInstance)
+					|| isLocked(AopProxyUtils.getSingletonTarget(proxy));
+		}
+		return AopUtils.isAopProxy(bean);
+	}
+
+	@Override
+	public Object getEarlyBeanReference(Object bean, String beanName) {
+		if (isLocked(bean)) {
+			this.proxiedEarly.add(beanName);
+		}
+		return bean;
+	}
+
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		if (!isLocked(bean) && !this.proxiedEarly.contains(beanName) && !onlyDelegates(bean)) {
+			LockedBeans.lockedTypes(AopProxyUtils.ultimateTargetClass(bean)).forEach((type) -> reject(beanName, type));
+		}
+		return bean;
+	}
+
+	/** A scoped or pooled proxy gets its targets from a bean that is checked itself. */
+	private static boolean onlyDelegates(Object bean) {
+		return bean instanceof Advised proxy && proxy.getTargetSource() instanceof AbstractBeanFactoryBasedTargetSource;
+	}
+
+	/**
+	 * Reject a bean.
+	 * @param type a type of that bean that has locked methods
+	 */
+	public void reject(String beanName, Class<?> type) {
+		throw new MethodDescription(LockAnnotations.lockedMethods(type).iterator().next()).unsupported(
+				"the bean '" + beanName + "' " + this.reason + ", so it would run without the lock", this.action);
+	}
+
+}
