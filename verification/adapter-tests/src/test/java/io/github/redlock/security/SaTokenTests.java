@@ -9,6 +9,7 @@ import java.util.List;
 
 import cn.dev33.satoken.annotation.SaCheckLogin;
 import cn.dev33.satoken.annotation.SaCheckRole;
+import cn.dev33.satoken.annotation.SaIgnore;
 import cn.dev33.satoken.annotation.handler.SaAnnotationHandlerInterface;
 import cn.dev33.satoken.aop.SaAopPointcutAdvisorBeanRegister;
 import cn.dev33.satoken.aop.SaAroundAnnotationMethodInterceptor;
@@ -23,10 +24,12 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.ComposablePointcut;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
+import org.springframework.context.support.GenericApplicationContext;
 
 import static io.github.redlock.security.AuthorizationTests.failsWith;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,6 +59,27 @@ class SaTokenTests {
 		this.runner.withBean(type).run((context) -> assertThat(context).hasNotFailed());
 	}
 
+	@ParameterizedTest
+	@ValueSource(classes = { OpenMethod.class, OpenMethodForUsers.class, OpenClass.class })
+	void acceptsFallbackOfOpenMethod(Class<?> type) {
+		for (boolean lazy : new boolean[] { false, true }) {
+			this.runner
+				.withInitializer((context) -> ((GenericApplicationContext) context).registerBean(type,
+						(BeanDefinitionCustomizer) (definition) -> definition.setLazyInit(lazy)))
+				.run((context) -> assertThat(context).hasNotFailed());
+		}
+	}
+
+	@Test
+	void rejectsFallbackOfProtectedMethodThatOverridesOpenOne() {
+		this.runner.withBean(ClosedAgain.class).run(failsWith("does not apply to the fallback"));
+	}
+
+	@Test
+	void rejectsFallbackThatIsDeclaredInOpenClass() {
+		this.runner.withBean(OpenFallback.class).run(failsWith("skips the fallback", "@SaIgnore"));
+	}
+
 	@Test
 	void documentedOrderRunsAuthorizationBeforeLock() {
 		this.runner.withUserConfiguration(AuthorizationFirst.class)
@@ -78,7 +102,9 @@ class SaTokenTests {
 			SaAroundAnnotationPointcutAdvisor advisor = new SaAroundAnnotationPointcutAdvisor();
 			advisor
 				.setPointcut(new ComposablePointcut(AnnotationMatchingPointcut.forClassAnnotation(SaCheckLogin.class))
-					.union(AnnotationMatchingPointcut.forMethodAnnotation(SaCheckRole.class)));
+					.union(AnnotationMatchingPointcut.forMethodAnnotation(SaCheckRole.class))
+					.union(AnnotationMatchingPointcut.forClassAnnotation(SaIgnore.class))
+					.union(AnnotationMatchingPointcut.forMethodAnnotation(SaIgnore.class)));
 			advisor.setAdvice(new SaAroundAnnotationMethodInterceptor());
 			return advisor;
 		}
@@ -132,6 +158,57 @@ class SaTokenTests {
 
 		@Override
 		public void busy() {
+		}
+
+	}
+
+	static class OpenMethod {
+
+		@SaIgnore
+		@DistributedLock(fallback = "busy")
+		public void print() {
+		}
+
+		public void busy() {
+		}
+
+	}
+
+	@SaCheckLogin
+	static class OpenMethodForUsers extends OpenMethod {
+
+	}
+
+	static class ClosedAgain extends OpenMethod {
+
+		@Override
+		@SaCheckRole("clerk")
+		public void print() {
+		}
+
+	}
+
+	@SaIgnore
+	static class OpenClass {
+
+		@DistributedLock(fallback = "hidden")
+		public void print() {
+		}
+
+		final void hidden() {
+		}
+
+		@SaCheckRole("clerk")
+		public void busy() {
+		}
+
+	}
+
+	static class OpenFallback extends OpenClass {
+
+		@SaCheckRole("clerk")
+		@DistributedLock(fallback = "busy")
+		public void export() {
 		}
 
 	}

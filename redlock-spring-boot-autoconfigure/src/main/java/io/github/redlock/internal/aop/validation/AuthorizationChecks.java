@@ -63,6 +63,9 @@ final class AuthorizationChecks {
 					"in a static BeanFactoryPostProcessor bean, call beanFactory.getBeanDefinition("
 							+ "\"saAroundAnnotationHandlePointcutAdvisor\").getPropertyValues().add(\"order\", 0)"));
 
+	/** Disables Sa-Token's checks, although its advisor still applies. */
+	private static final String SA_IGNORE = "cn.dev33.satoken.annotation.SaIgnore";
+
 	private final ListableBeanFactory beanFactory;
 
 	/** Looked up once, because the lookup inspects every bean. */
@@ -164,7 +167,7 @@ final class AuthorizationChecks {
 			Authorization authorization, Function<FallbackMethod, @Nullable Method> intercepted) {
 		for (DistributedLockAttributes attributes : lock.attributes(method, type)) {
 			FallbackMethod fallback = attributes.policies().fallback();
-			if (fallback == null) {
+			if (fallback == null || authorization.ignores(method, type)) {
 				continue;
 			}
 			Method called = intercepted.apply(fallback);
@@ -277,6 +280,17 @@ final class AuthorizationChecks {
 			return this.advisor.getPointcut().getMethodMatcher().matches(method, type);
 		}
 
+		/** Return whether this advisor lets every caller of a method pass. */
+		boolean ignores(Method method, Class<?> type) {
+			Method implementation = AopUtils.getMostSpecificMethod(method, type);
+			return isIgnored(implementation) || isIgnored(implementation.getDeclaringClass());
+		}
+
+		private boolean isIgnored(AnnotatedElement element) {
+			return this.library.find(element, SearchStrategy.DIRECT)
+				.anyMatch((each) -> each.isDirectlyPresent() && each.getType().getName().equals(SA_IGNORE));
+		}
+
 		/**
 		 * Return why a fallback may be less protected than its method, or {@code null}.
 		 * The advisor also applies to a fallback that has only the annotations of a
@@ -294,10 +308,13 @@ final class AuthorizationChecks {
 				return "does not apply to the fallback";
 			}
 			Method implementation = AopUtils.getMostSpecificMethod(fallback, type);
+			Class<?> declaring = implementation.getDeclaringClass();
+			if (isIgnored(declaring)) {
+				return "skips the fallback, because " + declaring.getName() + " has @SaIgnore";
+			}
 			if (this.library.isAnnotated(implementation)) {
 				return null;
 			}
-			Class<?> declaring = implementation.getDeclaringClass();
 			Set<String> ofBean = nearestAnnotations(type).orElse(Set.of());
 			Set<String> required = this.library.annotationsOn(method);
 			if (!ofBean.containsAll(required) || !nearestAnnotations(declaring).orElse(ofBean).containsAll(required)) {
