@@ -23,6 +23,7 @@ import org.springframework.aot.hint.ReflectionHints;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.TypeReference;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.scheduling.config.Task;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
@@ -97,6 +98,8 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 			hints.registerType(wrapper, (type) -> type.withField("runnable"));
 		}
 		hints.registerType(Runnable.class, MemberCategory.INVOKE_PUBLIC_METHODS);
+		// TriggeredRuns extends the decorator of a scheduler.
+		hints.registerType(SimpleAsyncTaskExecutor.class, (type) -> type.withField("taskDecorator"));
 	}
 
 	private static void registerHealth(RuntimeHints hints, @Nullable ClassLoader classLoader) {

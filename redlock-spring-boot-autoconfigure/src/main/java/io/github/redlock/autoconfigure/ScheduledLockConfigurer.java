@@ -8,17 +8,21 @@ package io.github.redlock.autoconfigure;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.aop.cron.CronScheduler;
+import io.github.redlock.internal.aop.cron.TriggeredRuns;
 import io.github.redlock.internal.aop.validation.DistributedLockValidator;
+import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.core.concurrent.SystemTimeSource;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.Advisor;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.config.TaskSchedulerRouter;
 
@@ -69,6 +73,7 @@ final class ScheduledLockConfigurer implements SchedulingConfigurer, Application
 					"Remove the LockableTaskScheduler if no other job relies on it for its lock");
 			return;
 		}
+		markTriggeredRuns(target);
 		this.registrar = registrar;
 		if (target != null) {
 			this.scheduler = new CronScheduler(target, SystemTimeSource::systemNanoTime);
@@ -76,8 +81,25 @@ final class ScheduledLockConfigurer implements SchedulingConfigurer, Application
 		}
 	}
 
+	/** The application can reschedule a task on any of its schedulers. */
+	private void markTriggeredRuns(@Nullable TaskScheduler target) {
+		Stream<SimpleAsyncTaskScheduler> beans = BeanFactoryUtils
+			.beansOfTypeIncludingAncestors(this.beanFactory, SimpleAsyncTaskScheduler.class, false, false)
+			.values()
+			.stream();
+		Stream.concat(Stream.ofNullable(actualScheduler(target)), beans).map(Proxies::unwrap).forEach((each) -> {
+			if (each instanceof SimpleAsyncTaskScheduler async && !AopUtils.isAopProxy(async)) {
+				TriggeredRuns.mark(async);
+			}
+		});
+	}
+
+	private @Nullable Object actualScheduler(@Nullable TaskScheduler scheduler) {
+		return (scheduler instanceof TaskSchedulerRouter) ? defaultScheduler() : scheduler;
+	}
+
 	private boolean isDecoratedByShedLock(@Nullable TaskScheduler scheduler) {
-		Object actual = (scheduler instanceof TaskSchedulerRouter) ? defaultScheduler() : scheduler;
+		Object actual = actualScheduler(scheduler);
 		return actual != null && actual.getClass().getName().equals(SHEDLOCK_SCHEDULER);
 	}
 

@@ -20,6 +20,7 @@ import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.TypeReference;
 import org.springframework.aot.hint.predicate.ReflectionHintsPredicates;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.scheduling.config.Task;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
@@ -64,6 +65,7 @@ class RedlockRuntimeHintsTests {
 		Class<?> taskWrapper = new Task(() -> {
 		}).getRunnable().getClass();
 		assertThat(this.reflection.onFieldAccess(taskWrapper.getDeclaredField("runnable"))
+			.and(this.reflection.onFieldAccess(SimpleAsyncTaskExecutor.class, "taskDecorator"))
 			.and(this.reflection.onFieldAccess(TransactionTemplate.class, "transactionManager"))
 			.and(this.reflection.onFieldAccess(AbstractPlatformTransactionManager.class,
 					"transactionExecutionListeners")))
