@@ -5,8 +5,9 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.util.stream.Stream;
+
 import io.github.redlock.Redlock;
-import io.github.redlock.internal.aop.LockedBeans;
 import io.github.redlock.internal.aop.validation.UnproxiedBeans;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -42,11 +43,9 @@ final class RedlockMissingClassAutoConfiguration {
 	@Bean(defaultCandidate = false)
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	static SmartInitializingSingleton redlockMissingClassCheck(ConfigurableListableBeanFactory beanFactory) {
-		return () -> {
-			for (String name : beanFactory.getBeanDefinitionNames()) {
-				LockedBeans.lockedTypes(beanFactory, name).forEach((type) -> unproxiedBeans().reject(name, type));
-			}
-		};
+		UnproxiedBeans unproxied = unproxiedBeans();
+		return () -> Stream.of(beanFactory.getBeanDefinitionNames())
+			.forEach((name) -> unproxied.rejectIfAnnotated(beanFactory, name));
 	}
 
 	private static UnproxiedBeans unproxiedBeans() {

@@ -7,8 +7,6 @@ package io.github.redlock.internal.aop.validation;
 
 import java.util.stream.Stream;
 
-import io.github.redlock.internal.aop.LockedBeans;
-
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.autoproxy.AbstractAutoProxyCreator;
 import org.springframework.aop.framework.autoproxy.InfrastructureAdvisorAutoProxyCreator;
@@ -40,7 +38,7 @@ final class ChildContexts {
 				unproxied.postProcessAfterInitialization(singleton, name);
 			}
 			else if (isInjectedPrototype(child, name) && !mayApplyAdvisorOfParent(child)) {
-				LockedBeans.lockedTypes(child, name).forEach((type) -> unproxied.reject(name, type));
+				unproxied.rejectIfAnnotated(child, name);
 			}
 		}
 	}

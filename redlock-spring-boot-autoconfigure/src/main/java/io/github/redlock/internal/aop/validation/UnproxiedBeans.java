@@ -19,13 +19,14 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.target.AbstractBeanFactoryBasedTargetSource;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 
 /**
  * Rejects each bean that has locked methods, but no lock advice, when it is created. It
- * serves a context that lacks the lock auto-configuration. It must be the last
- * post-processor, because an auto-proxy creator can still apply the advisor of a parent
- * context. Thread-safe.
+ * serves a context that lacks the lock auto-configuration. In a child context, it must
+ * follow any auto-proxy creator, which can still apply the advisor of the parent.
+ * Thread-safe.
  */
 public final class UnproxiedBeans implements SmartInstantiationAwareBeanPostProcessor {
 
@@ -69,7 +70,7 @@ public final class UnproxiedBeans implements SmartInstantiationAwareBeanPostProc
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
 		if (!isLocked(bean) && !this.proxiedEarly.contains(beanName) && !onlyDelegates(bean)) {
-			LockedBeans.lockedTypes(AopProxyUtils.ultimateTargetClass(bean)).forEach((type) -> reject(beanName, type));
+			reject(beanName, LockedBeans.lockedTypes(AopProxyUtils.ultimateTargetClass(bean)));
 		}
 		return bean;
 	}
@@ -79,13 +80,16 @@ public final class UnproxiedBeans implements SmartInstantiationAwareBeanPostProc
 		return bean instanceof Advised proxy && proxy.getTargetSource() instanceof AbstractBeanFactoryBasedTargetSource;
 	}
 
-	/**
-	 * Reject a bean.
-	 * @param type a type of that bean that has locked methods
-	 */
-	public void reject(String beanName, Class<?> type) {
-		throw new MethodDescription(LockAnnotations.lockedMethods(type).iterator().next()).unsupported(
-				"the bean '" + beanName + "' " + this.reason + ", so it would run without the lock", this.action);
+	/** Reject a bean that is known to get no lock advice, if it has locked methods. */
+	public void rejectIfAnnotated(ConfigurableListableBeanFactory beanFactory, String beanName) {
+		reject(beanName, LockedBeans.lockedTypes(beanFactory, beanName));
+	}
+
+	private void reject(String beanName, Stream<Class<?>> lockedTypes) {
+		lockedTypes.flatMap((type) -> LockAnnotations.lockedMethods(type).stream()).findFirst().ifPresent((method) -> {
+			throw new MethodDescription(method).unsupported(
+					"the bean '" + beanName + "' " + this.reason + ", so it would run without the lock", this.action);
+		});
 	}
 
 }
