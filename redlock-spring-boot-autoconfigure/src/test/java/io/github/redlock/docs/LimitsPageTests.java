@@ -18,8 +18,10 @@ import io.github.redlock.CurrentLock;
 import io.github.redlock.LockContentionException;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
+import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.test.AutoConfigureRedlock;
 import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -96,9 +100,14 @@ class LimitsPageTests {
 	}
 
 	@Test
-	void selfInvocationTakesNoLock() {
-		this.shop.withdrawTwice(42);
-		assertThat(this.accounts.reads).containsExactly(UNPROTECTED, PROTECTED);
+	void selfInvocationFailsStartup() {
+		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class))
+			.withBean(Redlock.class, () -> InMemoryLocks.create().getRedlock())
+			.withBean(SelfInvoking.class, this.bank)
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContainingAll("SelfInvoking.withdrawTwice", "SelfInvoking.withdraw(long, long)"));
+		new SelfInvoking(this.bank).withdrawTwice(42);
+		assertThat(this.accounts.reads).containsExactly(PROTECTED);
 	}
 
 	@Test
@@ -304,10 +313,18 @@ class LimitsPageTests {
 			this.bank.withdraw(id, 10);
 		}
 
+	}
+
+	static class SelfInvoking {
+
+		private final Bank bank;
+
+		SelfInvoking(Bank bank) {
+			this.bank = bank;
+		}
+
 		@DistributedLock(name = "account", key = "#id", waitTimeString = "5s")
-		@Transactional
 		public void withdraw(long id, long amount) {
-			this.accounts.setBalance(id, this.accounts.getBalance(id) - amount);
 		}
 
 		public void withdrawTwice(long id) {
