@@ -166,6 +166,13 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 		QUARANTINED,
 
 		/**
+		 * The server has restarted without an append-only file, and grants no new lock
+		 * until its uptime exceeds the default TTL. The node stays available for held
+		 * locks.
+		 */
+		RESTARTED,
+
+		/**
 		 * Too few replicas acknowledged the request, so a failover could lose the lock.
 		 */
 		UNREPLICATED,

@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.github.redlock.Redlock;
-import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.RedlockStatus;
+import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.Proxies;
 
@@ -51,7 +52,7 @@ public record RedlockHealth(boolean up, Map<String, Object> details) {
 		Map<String, Object> details = new LinkedHashMap<>();
 		RedlockStatus status = probe(redlock, details);
 		details.put("state", (status.margin() < 0) ? State.NO_QUORUM
-				: (status.availableNodes() < status.nodes().size()) ? State.DEGRADED : State.HEALTHY);
+				: status.nodes().stream().allMatch(RedlockHealth::grantsLocks) ? State.HEALTHY : State.DEGRADED);
 		details.put("availableNodes", status.availableNodes());
 		details.put("totalNodes", status.nodes().size());
 		details.put("quorum", status.quorum());
@@ -59,6 +60,10 @@ public record RedlockHealth(boolean up, Map<String, Object> details) {
 		status.membership().conflict().ifPresent((conflict) -> details.put("conflict", conflict));
 		details.put("nodes", nodes(status));
 		return new RedlockHealth(status.margin() >= 0, details);
+	}
+
+	private static boolean grantsLocks(NodeStatus node) {
+		return node.available() && node.reason().filter(FailureReason.RESTARTED::equals).isEmpty();
 	}
 
 	private static RedlockStatus probe(Redlock redlock, Map<String, Object> details) {
@@ -104,7 +109,10 @@ public record RedlockHealth(boolean up, Map<String, Object> details) {
 		/** All nodes are available. */
 		HEALTHY,
 
-		/** Some nodes are unavailable, but locks can still be acquired. */
+		/**
+		 * A quorum is available, but a node is unavailable or is pausing new locks after
+		 * a restart.
+		 */
 		DEGRADED,
 
 		/** Too few nodes are available to acquire locks. */

@@ -49,12 +49,15 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * which the server is silent after 1.2s.
  * @param restartQuarantine Minimum uptime of a Redis server before it counts toward the
  * quorum. A server can lose its data in a restart, and this delay prevents it from
- * granting a lock that is still held. Must be at least the longest TTL in use. Set to 0
- * to disable the quarantine. Has no effect on a Redis Cluster.
+ * granting a lock that is still held. Must be at least the longest TTL in use. Does not
+ * apply to a Redis Cluster. When not set, a server that is seen to restart without an AOF
+ * grants no new lock for the default TTL. Set to 0 to disable that pause too.
+ * @param allowEviction Whether to start although a server can evict keys. Such a server
+ * can delete a held lock and grant it to a second caller.
  * @param waitForReplicas Number of replicas that must acknowledge a lock before a node's
  * vote counts. By default, the replicas that are in sync must do so. Set to 0 to accept
- * that a failover can lose locks. If a server has no WAIT command, a higher value makes
- * every lock fail.
+ * that a failover can lose locks. If a server has no WAIT command, a higher value fails
+ * the startup or every lock.
  * @param replicaTimeout Timeout for the acknowledgment of a lock by the replicas of a
  * node. Applies in addition to the command timeout.
  * @param clientType Type of Redis client to use for the listed nodes. By default, Jedis
@@ -92,8 +95,8 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 		@DefaultValue("redlock:") String keyPrefix, @DefaultValue("30s") Duration ttl,
 		@DefaultValue("0.01") double driftFactor, @Nullable Duration waitTime, @Nullable Duration failFastAfter,
 		@DefaultValue("1s") Duration connectTimeout, @Nullable Duration commandTimeout,
-		@DefaultValue("0s") Duration restartQuarantine, @Nullable Integer waitForReplicas,
-		@DefaultValue("1s") Duration replicaTimeout, @Nullable ClientType clientType,
+		@Nullable Duration restartQuarantine, @DefaultValue("false") boolean allowEviction,
+		@Nullable Integer waitForReplicas, @DefaultValue("1s") Duration replicaTimeout, @Nullable ClientType clientType,
 		@DefaultValue("true") boolean ownerInValues, @DefaultValue("false") boolean lockEvents,
 		@Nullable Boolean asyncRelease, @DefaultValue("fail") NodeConflictPolicy onConflictingNodes,
 		@Nullable Duration maxHold, @DefaultValue Map<String, Lock> locks, @DefaultValue Map<String, NodeSet> sets,

@@ -60,7 +60,7 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 		applyTo(new DefaultRedlockBuilder(), null);
 		this.properties.sets().keySet().forEach((set) -> applyTo(new DefaultRedlockBuilder(), set));
 		Duration quarantine = this.properties.restartQuarantine();
-		if (!quarantine.isZero() && quarantine.compareTo(this.properties.ttl()) < 0) {
+		if (quarantine != null && !quarantine.isZero() && quarantine.compareTo(this.properties.ttl()) < 0) {
 			throw new RedlockConfigurationException(
 					"redlock.restart-quarantine = " + quarantine.toMillis() + "ms is shorter than redlock.ttl = "
 							+ this.properties.ttl().toMillis() + "ms, so a restarted node could grant a lock twice.",
@@ -110,6 +110,7 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 		group.map("command-timeout", source.commandTimeout(), UnitRule.WAIT, builder::commandTimeout);
 		group.map("replica-timeout", source.replicaTimeout(), UnitRule.WAIT, builder::replicaTimeout);
 		group.map("restart-quarantine", source.restartQuarantine(), UnitRule.ALWAYS, builder::restartQuarantine);
+		group.map("allow-eviction", source.allowEviction(), builder::allowEviction);
 		group.map("wait-for-replicas", source.waitForReplicas(), builder::waitForReplicas);
 		group.map("auto-extend.after", source.autoExtend().after(), builder::autoExtendAfter);
 		LockOptions.Builder options = LockOptions.builder();

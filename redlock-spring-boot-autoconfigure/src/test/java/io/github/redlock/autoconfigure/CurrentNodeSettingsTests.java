@@ -128,7 +128,7 @@ class CurrentNodeSettingsTests {
 		Node node = node("a", "one", SslBundle.of(SslStoreBundle.NONE, null, SslOptions.of(null, Set.of("TLSv9"))));
 		ConfiguredNodes nodes = new ConfiguredNodes("redlock.nodes");
 		nodes.add(NodeTopology.of(node), () -> NodeTopology.of(node));
-		assertThatExceptionOfType(RedlockConfigurationException.class).isThrownBy(() -> nodes.check(false))
+		assertThatExceptionOfType(RedlockConfigurationException.class).isThrownBy(() -> nodes.check())
 			.withMessageContaining("TLSv9");
 	}
 

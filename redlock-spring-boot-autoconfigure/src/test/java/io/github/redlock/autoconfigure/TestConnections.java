@@ -15,6 +15,7 @@ import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.core.quorum.CommandTimeout;
 import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.internal.redis.ServerPolicy;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.internal.redis.driver.NodeConnection;
 import io.github.redlock.internal.redis.driver.Topology;
@@ -32,6 +33,8 @@ import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
  * Creates Jedis connection sources for local servers, as the auto-configuration does.
  */
 public final class TestConnections {
+
+	public static final ServerPolicy DEFAULT_POLICY = new ServerPolicy(null, Duration.ofSeconds(30), false);
 
 	private TestConnections() {
 	}
@@ -82,12 +85,16 @@ public final class TestConnections {
 
 	/** Create an empty set of nodes with the default timeouts for three nodes. */
 	public static RedisLockNodes nodes(String keyPrefix) {
-		return nodes(keyPrefix, Duration.ZERO);
+		return nodes(keyPrefix, DEFAULT_POLICY);
 	}
 
 	public static RedisLockNodes nodes(String keyPrefix, Duration restartQuarantine) {
-		return new RedisLockNodes(keyPrefix, restartQuarantine, Duration.ofSeconds(1),
-				CommandTimeout.of(null, 3).readTimeout(), Duration.ofSeconds(1));
+		return nodes(keyPrefix, new ServerPolicy(restartQuarantine, restartQuarantine, false));
+	}
+
+	private static RedisLockNodes nodes(String keyPrefix, ServerPolicy policy) {
+		return new RedisLockNodes(keyPrefix, policy, Duration.ofSeconds(1), CommandTimeout.of(null, 3).readTimeout(),
+				Duration.ofSeconds(1));
 	}
 
 	/** Return the default settings of a standalone node. */

@@ -6,6 +6,7 @@
 package io.github.redlock.internal.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -33,6 +34,34 @@ public record RedlockSet(String name, DefaultRedlock redlock, @Nullable RedisLoc
 			throw new RedlockConfigurationException("The nodes are not suitable for locks: " + problem + ".",
 					"List each independent Redis or Valkey deployment once, with the settings for its topology.");
 		});
+	}
+
+	/**
+	 * Close the client and throw an exception if a server can lose locks. Call this
+	 * method after {@link #checkServers}, and only at the first start, because a client
+	 * that has been running only warns.
+	 */
+	public void checkSafety() {
+		Optional.ofNullable(this.nodes).flatMap(RedisLockNodes::findUnsafeServer).ifPresent((error) -> {
+			this.redlock.close();
+			throw error;
+		});
+	}
+
+	/**
+	 * Close the clients and throw an exception if their restart quarantine applies to no
+	 * node. The sets of an application share that setting, so it is enough that one of
+	 * them needs it.
+	 */
+	public static void checkQuarantine(List<RedlockSet> sets) {
+		if (!sets.isEmpty() && sets.stream().allMatch((set) -> set.nodes != null && set.nodes.ignoresQuarantine())) {
+			sets.forEach((set) -> set.redlock.close());
+			throw new RedlockConfigurationException(
+					"redlock.restart-quarantine has no effect, because each node is a Redis Cluster, whose masters grant"
+							+ " locks as soon as they start.",
+					"Remove the quarantine. Set appendonly yes and appendfsync always on the servers, first with CONFIG SET"
+							+ " and then in the configuration file.");
+		}
 	}
 
 	/** Close the connections as soon as no caller holds or waits for a lock. */

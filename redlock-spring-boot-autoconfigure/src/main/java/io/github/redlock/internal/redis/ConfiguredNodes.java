@@ -96,9 +96,8 @@ public final class ConfiguredNodes {
 	/**
 	 * Check this list for duplicates and invalid SSL bundles, and warn about settings
 	 * that tolerate fewer failures than they appear to.
-	 * @param quarantine whether the restart quarantine is enabled
 	 */
-	public void check(boolean quarantine) {
+	public void check() {
 		if (isEmpty()) {
 			throw new RedlockConfigurationException(this.property + " is empty.",
 					"Add at least one Redis node. Three or five independent nodes are recommended.");
@@ -108,13 +107,6 @@ public final class ConfiguredNodes {
 		checkNames(
 				Stream.concat(nodes.stream().map(NodeConnection::name), this.factories.stream().map(Map.Entry::getKey))
 					.toList());
-		if (quarantine && nodes.stream().anyMatch(NodeConnection::isCluster)) {
-			logger
-				.warn("redlock.restart-quarantine does not apply to the Redis Cluster in {}: its primaries grant locks"
-						+ " as soon as they start. Set appendonly yes and appendfsync always, first with CONFIG SET and then in"
-						+ " the configuration file. Then remove the quarantine unless other nodes need it.",
-						this.property);
-		}
 	}
 
 	private void checkAddresses(List<NodeConnection> nodes) {

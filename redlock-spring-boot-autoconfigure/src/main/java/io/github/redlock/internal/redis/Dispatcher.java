@@ -7,8 +7,11 @@ package io.github.redlock.internal.redis;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.internal.core.node.LockNode;
+import io.github.redlock.internal.redis.replica.ReplicaRequirement;
 import io.github.redlock.internal.redis.script.ScriptCall;
 
 /** Sends script calls to one node. Implementations are thread-safe. */
@@ -28,6 +31,15 @@ interface Dispatcher {
 
 	/** Describe the problems that the node's availability does not show. */
 	List<String> warnings();
+
+	/** See {@link ReplicaRequirement#unawaited()}. */
+	Optional<String> unawaitedReplicas();
+
+	/**
+	 * Return a future that completes when each server has answered or failed a probe for
+	 * the first time.
+	 */
+	CompletableFuture<?> firstProbe();
 
 	/**
 	 * Close the connections as soon as no calls are pending. The next call opens a new

@@ -50,6 +50,8 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	private final Dispatcher dispatcher;
 
+	private final Supplier<Optional<Pause>> pause;
+
 	private final NodeInspector inspector;
 
 	private final ServerCheck check;
@@ -72,7 +74,9 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 		String name = settings.name();
 		if (settings.topology() == Topology.CLUSTER) {
 			ClusterConnector cluster = new ClusterConnector(connector);
-			this.dispatcher = new ClusterDispatcher(cluster, keys, check, replicas, clock, onProgress);
+			ClusterDispatcher shards = new ClusterDispatcher(cluster, keys, check, replicas, clock, onProgress);
+			this.dispatcher = shards;
+			this.pause = shards::restartPause;
 			this.subscriptions = cluster::openForSubscription;
 		}
 		else {
@@ -80,8 +84,10 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 			boolean direct = settings.topology() == Topology.DIRECT;
 			Supplier<DriverConnection> scripts = direct ? this.attempts.abortable(connector::openForScripts)
 					: sentinel::openForScripts;
+			RestartPause restarts = new RestartPause(name, check.policy().pause(false), clock);
+			this.pause = restarts::current;
 			this.dispatcher = new ServerConnections(name, replicas.apply(name), (required) -> ServerSession.open(name,
-					scripts, check, keys.probeKey(), settings.topology(), required), clock, onProgress::run);
+					scripts, check, keys.probeKey(), settings.topology(), required, restarts), clock, onProgress::run);
 			this.subscriptions = direct ? this.attempts.abortable(connector::openForSubscription)
 					: sentinel::openForSubscription;
 		}
@@ -152,6 +158,15 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 	@Override
 	public Duration restartQuarantine() {
 		return this.check.quarantine();
+	}
+
+	@Override
+	public Optional<Pause> restartPause() {
+		return this.pause.get();
+	}
+
+	Dispatcher dispatcher() {
+		return this.dispatcher;
 	}
 
 	@Override

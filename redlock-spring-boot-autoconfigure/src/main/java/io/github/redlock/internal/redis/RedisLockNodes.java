@@ -9,8 +9,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
+import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.core.concurrent.DaemonThreads;
 import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
@@ -24,6 +29,8 @@ import io.github.redlock.internal.redis.lettuce.LettuceFactorySource;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.topology.NodeConnector;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
@@ -36,6 +43,8 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
  * if there is no {@link RedisConnectionFactory} bean.
  */
 public final class RedisLockNodes implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(RedisLockNodes.class);
 
 	private final LockKeys keys;
 
@@ -56,13 +65,13 @@ public final class RedisLockNodes implements AutoCloseable {
 	/**
 	 * Create an empty set of nodes.
 	 * @param keyPrefix the prefix of all keys
-	 * @param restartQuarantine the minimum uptime of a server before it is used, or zero
+	 * @param policy how to treat servers that can lose keys
 	 * @param connectTimeout the timeout that applies separately to opening the socket and
 	 * to the handshake
 	 * @param readTimeout how long to wait for a reply before replacing the connection
 	 * @param replicaTimeout how long a server waits for its replicas
 	 */
-	public RedisLockNodes(String keyPrefix, Duration restartQuarantine, Duration connectTimeout, Duration readTimeout,
+	public RedisLockNodes(String keyPrefix, ServerPolicy policy, Duration connectTimeout, Duration readTimeout,
 			Duration replicaTimeout) {
 		this.keys = new LockKeys(keyPrefix);
 		this.connectTimeout = connectTimeout;
@@ -71,8 +80,8 @@ public final class RedisLockNodes implements AutoCloseable {
 		// Computing the hash tags for the key names is slow, so start the computation in
 		// the background instead of delaying the first lock request.
 		DaemonThreads.create("redlock-keys", () -> this.keys.fenceKey(0)).start();
-		this.check = new ServerCheck(restartQuarantine, this.identities, false);
-		this.standaloneCheck = new ServerCheck(restartQuarantine, this.identities, true);
+		this.check = new ServerCheck(policy, this.identities, false);
+		this.standaloneCheck = new ServerCheck(policy, this.identities, true);
 	}
 
 	/** Return the nodes in the order in which they were added. */
@@ -127,17 +136,62 @@ public final class RedisLockNodes implements AutoCloseable {
 	}
 
 	private void add(NodeConnector connector, NodeSettings settings, ServerCheck check) {
-		this.identities.expect(connector.node());
 		this.nodes.add(new RedisLockNode(connector, settings, this.keys, check, this.replicaTimeout));
 	}
 
 	/**
 	 * Return a description of the problem if two nodes point to the same server or if a
 	 * node points to an unsupported server.
-	 * @param timeout how long to wait for the first connection attempt of each node
+	 * @param timeout how long to wait for the first probe of each server
 	 */
 	public Optional<String> findSharedServer(Duration timeout) {
-		return this.identities.problem(timeout.toMillis());
+		awaitFirstProbes(timeout);
+		return this.identities.problem();
+	}
+
+	private void awaitFirstProbes(Duration timeout) {
+		try {
+			CompletableFuture
+				.allOf(this.nodes.stream()
+					.map((node) -> node.dispatcher().firstProbe())
+					.toArray(CompletableFuture<?>[]::new))
+				.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+		}
+		catch (TimeoutException | ExecutionException ex) {
+			logger.debug("Some Redis servers have not answered their first probe", ex);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	/**
+	 * Return the error that must fail the startup if a server that has responded so far
+	 * can lose locks, and the operator has not accepted that.
+	 */
+	public Optional<RedlockConfigurationException> findUnsafeServer() {
+		return this.identities.eviction()
+			.map((server) -> new RedlockConfigurationException(
+					server + ", so it can evict a held lock and grant it to a second caller.",
+					"Set maxmemory-policy noeviction on the server, and keep spare memory. If a cache relies on eviction,"
+							+ " stop all instances and move the locks to a separate server. To start anyway and accept two"
+							+ " holders of a lock, set redlock.allow-eviction=true or call allowEviction(true) on the builder."))
+			.or(this::findUnawaitedReplicas);
+	}
+
+	private Optional<RedlockConfigurationException> findUnawaitedReplicas() {
+		return this.nodes.stream()
+			.flatMap((node) -> node.dispatcher().unawaitedReplicas().stream())
+			.findFirst()
+			.map((problem) -> new RedlockConfigurationException(problem + ".",
+					"Let the library wait for the replicas as described. To start anyway and accept that a failover can lose"
+							+ " locks, set redlock.wait-for-replicas=0 or call waitForReplicas(0) on the builder."));
+	}
+
+	/** Return whether there is a restart quarantine, but it applies to no node. */
+	public boolean ignoresQuarantine() {
+		return !this.check.quarantine().isZero()
+				&& this.nodes.stream().allMatch((node) -> node.dispatcher().isCluster());
 	}
 
 	/**

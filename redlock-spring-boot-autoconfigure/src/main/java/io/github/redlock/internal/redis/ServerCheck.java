@@ -22,15 +22,18 @@ import org.jspecify.annotations.Nullable;
  * holds. The quarantine prevents this by excluding the server until all locks from before
  * the restart have expired. Those locks have expired once the longest TTL has elapsed.
  *
- * @param quarantine the minimum uptime, which is rounded up to whole seconds, or zero to
- * disable the quarantine
+ * @param policy has the quarantine, which is rounded up to whole seconds
  * @param identities tracks which server each of the client's nodes is connected to
  * @param standalone whether to reject a Sentinel or a single member of a cluster
  * @see <a href=
  * "https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/">"Distributed Locks with Redis",
  * section "Performance, Crash Recovery and fsync"</a>
  */
-record ServerCheck(Duration quarantine, ServerIdentities identities, boolean standalone) {
+record ServerCheck(ServerPolicy policy, ServerIdentities identities, boolean standalone) {
+
+	Duration quarantine() {
+		return this.policy.quarantine();
+	}
 
 	/**
 	 * Check the server after a new connection has been opened, and record the server's
@@ -40,12 +43,12 @@ record ServerCheck(Duration quarantine, ServerIdentities identities, boolean sta
 	 * server can be used
 	 */
 	Vote.@Nullable Failed check(String node, ServerInfo info, boolean cluster) {
-		if (info.get("loading").orElse("0").equals("1")) {
+		if (info.isLoading()) {
 			// While it loads its data, the server reports that persistence is disabled.
 			return new Vote.Failed(FailureReason.UNHEALTHY,
 					new IllegalStateException(ServerError.LOADING.description()));
 		}
-		this.identities.describe(node, info, !this.quarantine.isZero() && !cluster);
+		this.identities.describe(node, info, !quarantine().isZero() && !cluster, this.policy.allowEviction());
 		String problem = info.get("kvrocks_version").isPresent()
 				? "runs Kvrocks, which can grant a write lock alongside a read lock; use Redis or Valkey"
 				: (this.standalone && !cluster) ? checkMode(info) : null;
@@ -64,7 +67,7 @@ record ServerCheck(Duration quarantine, ServerIdentities identities, boolean sta
 		if (duplicate != null) {
 			return new Vote.Failed(FailureReason.UNHEALTHY, duplicate);
 		}
-		Throwable restarted = this.quarantine.isZero() ? null : checkUptime(info);
+		Throwable restarted = quarantine().isZero() ? null : checkUptime(info);
 		return (restarted != null) ? new Vote.Failed(FailureReason.QUARANTINED, restarted) : null;
 	}
 
@@ -75,7 +78,7 @@ record ServerCheck(Duration quarantine, ServerIdentities identities, boolean sta
 					+ " if the server has appendonly yes, appendfsync always and io-threads 1,"
 					+ " set redlock.restart-quarantine to 0");
 		}
-		long seconds = this.quarantine.plusSeconds(1).minusNanos(1).toSeconds();
+		long seconds = quarantine().plusSeconds(1).minusNanos(1).toSeconds();
 		// Require a strictly greater uptime. Redis computes the uptime from two
 		// timestamps in whole seconds, so the reported value can be up to one second too
 		// high.

@@ -8,6 +8,8 @@ package io.github.redlock.internal.redis;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -80,6 +82,16 @@ final class ServerConnections implements Dispatcher {
 	@Override
 	public List<String> warnings() {
 		return this.locks.warnings();
+	}
+
+	@Override
+	public Optional<String> unawaitedReplicas() {
+		return this.locks.unawaitedReplicas();
+	}
+
+	@Override
+	public CompletableFuture<?> firstProbe() {
+		return this.locks.firstProbe();
 	}
 
 	@Override

@@ -10,7 +10,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -88,6 +90,8 @@ final class ServerDispatcher implements Dispatcher {
 	private final DispatcherListener listener;
 
 	private final Thread thread;
+
+	private final CompletableFuture<Boolean> firstProbe = new CompletableFuture<>();
 
 	/**
 	 * Guards the fields below that are not volatile. It is a monitor, because an error on
@@ -296,7 +300,7 @@ final class ServerDispatcher implements Dispatcher {
 		boolean replay = this.pipeline.hasReplays();
 		Wait required = this.replicas.nextWait();
 		boolean releasesFirst = required != null && !replay && open.canSendAhead();
-		List<Invocation> batch = this.pipeline.nextBatch(open.rejection(), releasesFirst, unsent);
+		List<Invocation> batch = this.pipeline.nextBatch(open.rejectionOrPause(), releasesFirst, unsent);
 		long now = this.clock.getAsLong();
 		this.pacing.recordBatch(now);
 		this.lastBatchAt = now;
@@ -363,7 +367,7 @@ final class ServerDispatcher implements Dispatcher {
 		List<Outcome> outcomes = new ArrayList<>();
 		Throwable error = locked(() -> {
 			long now = this.clock.getAsLong();
-			Throwable failure = this.pipeline.accept(replies, open.rejection(), outcomes);
+			Throwable failure = this.pipeline.accept(replies, open.rejectionOrPause(), outcomes);
 			if (failure == null) {
 				this.flights.remove();
 				this.established = true;
@@ -456,6 +460,9 @@ final class ServerDispatcher implements Dispatcher {
 			if (!(outcome.reply() instanceof Throwable error && this.listener.redirect(outcome.call(), error))) {
 				outcome.deliver();
 			}
+			if (outcome.call().script == LockScript.PROBE) {
+				this.firstProbe.complete(true);
+			}
 		}
 	}
 
@@ -478,6 +485,16 @@ final class ServerDispatcher implements Dispatcher {
 	@Override
 	public List<String> warnings() {
 		return this.replicas.warnings();
+	}
+
+	@Override
+	public Optional<String> unawaitedReplicas() {
+		return this.replicas.unawaited();
+	}
+
+	@Override
+	public CompletableFuture<?> firstProbe() {
+		return this.firstProbe;
 	}
 
 	@Override

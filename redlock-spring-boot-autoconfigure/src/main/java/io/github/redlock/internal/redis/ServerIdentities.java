@@ -8,11 +8,7 @@ package io.github.redlock.internal.redis;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import io.github.redlock.internal.core.concurrent.RecentWarnings;
@@ -45,30 +41,21 @@ final class ServerIdentities {
 
 	private final RecentWarnings logged = new RecentWarnings(SystemTimeSource::systemNanoTime);
 
-	private final Map<String, CompletableFuture<?>> firstAttempts = new ConcurrentHashMap<>();
-
 	private volatile @Nullable String problem;
 
-	/** Register a node whose first connection attempt is pending. */
-	void expect(String node) {
-		this.firstAttempts.put(node, new CompletableFuture<>());
-	}
-
-	/** Record that a connection attempt has succeeded or failed. */
-	void recordAttempt(String node) {
-		CompletableFuture<?> first = this.firstAttempts.get(node);
-		if (first != null) {
-			first.complete(null);
-		}
-	}
+	private volatile @Nullable String eviction;
 
 	/**
 	 * Record the product name and the warnings for a node's server, and log the warnings
 	 * if they have changed.
 	 */
-	void describe(String node, ServerInfo info, boolean quarantined) {
+	void describe(String node, ServerInfo info, boolean quarantined, boolean evictionAllowed) {
 		this.mayLoseKeys.put(node, info.mayLoseKeys(quarantined));
-		List<String> found = info.warnings(quarantined);
+		if (info.evictsKeys() && !evictionAllowed) {
+			this.eviction = "Redis node " + node + " has maxmemory-policy " + info.evictionPolicy() + " and "
+					+ (info.get("maxmemory").isPresent() ? "a memory limit" : "does not report its memory limit");
+		}
+		List<String> found = info.warnings(quarantined, evictionAllowed);
 		info.product().ifPresent((server) -> this.products.put(node, server));
 		if (!found.equals(this.warnings.put(node, found)) && !found.isEmpty()) {
 			logger.warn("Redis node {} may be unsafe for locks: {}", node, String.join("; ", found));
@@ -118,23 +105,14 @@ final class ServerIdentities {
 		return new IllegalStateException(message);
 	}
 
-	/**
-	 * Return the configuration problem that has been detected, if any. This method first
-	 * waits until each node has attempted to connect, so that problems are found at
-	 * startup.
-	 */
-	Optional<String> problem(long timeoutMillis) {
-		try {
-			CompletableFuture.allOf(this.firstAttempts.values().toArray(CompletableFuture<?>[]::new))
-				.get(timeoutMillis, TimeUnit.MILLISECONDS);
-		}
-		catch (TimeoutException | ExecutionException ex) {
-			logger.debug("Some Redis nodes have not completed their first connection attempt", ex);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
+	/** Return the configuration problem that has been detected, if any. */
+	Optional<String> problem() {
 		return Optional.ofNullable(this.problem);
+	}
+
+	/** Describe a server that can evict keys without the operator's consent, if any. */
+	Optional<String> eviction() {
+		return Optional.ofNullable(this.eviction);
 	}
 
 }

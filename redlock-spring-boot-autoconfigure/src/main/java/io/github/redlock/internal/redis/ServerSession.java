@@ -8,11 +8,11 @@ package io.github.redlock.internal.redis;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.internal.core.node.LockNode.Pause;
 import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.Topology;
@@ -44,7 +44,9 @@ final class ServerSession {
 
 	private final String probeKey;
 
-	private final Optional<String> runId;
+	private final ServerInfo server;
+
+	private final RestartPause pause;
 
 	private final ReplicaRequirement replicas;
 
@@ -53,6 +55,9 @@ final class ServerSession {
 	 * Some drivers can reconnect to a restarted server without reporting an error.
 	 */
 	private final boolean checksEveryBatch;
+
+	/** Whether every batch must look for a restart that needs a {@link RestartPause}. */
+	private final boolean looksForRestart;
 
 	private volatile Vote.@Nullable Failed rejection;
 
@@ -65,7 +70,8 @@ final class ServerSession {
 	private volatile boolean firstBatch = true;
 
 	private ServerSession(String node, DriverConnection connection, ServerCheck check, String probeKey,
-			Topology topology, ReplicaRequirement replicas) {
+			Topology topology, ReplicaRequirement replicas, RestartPause pause) {
+		this.pause = pause;
 		this.node = node;
 		this.connection = connection;
 		this.check = check;
@@ -76,9 +82,14 @@ final class ServerSession {
 		long askedAt = replicas.now();
 		ServerInfo info = parseInfo(connection.routesCommands()
 				? connection.send(List.of(info("default")), null).get().get(0) : connection.info());
-		this.runId = info.get("run_id");
+		this.server = info;
 		this.rejection = check.check(node, info, cluster);
+		// If the driver selects the shards, the report describes only one of them.
+		if (!connection.isCluster()) {
+			pause.connected(info);
+		}
 		replicas.connected(info, askedAt);
+		this.looksForRestart = !cluster && connection.hidesReconnects() && info.isStandalone() && pause.appliesTo(info);
 		this.checksEveryBatch = !cluster && !check.quarantine().isZero() && connection.reconnectsSilently();
 		this.target = connection.isCluster() ? Pipeline.Target.ANY_SERVER
 				: info.isStandalone() ? Pipeline.Target.MERGED_REQUESTS : Pipeline.Target.SINGLE_REQUESTS;
@@ -89,20 +100,17 @@ final class ServerSession {
 	 * @param topology how the address of the server was found
 	 */
 	static ServerSession open(String node, Supplier<DriverConnection> opener, ServerCheck check, String probeKey,
-			Topology topology, ReplicaRequirement replicas) {
+			Topology topology, ReplicaRequirement replicas, RestartPause pause) {
 		DriverConnection connection = null;
 		try {
 			connection = opener.get();
-			return new ServerSession(node, connection, check, probeKey, topology, replicas);
+			return new ServerSession(node, connection, check, probeKey, topology, replicas, pause);
 		}
 		catch (RuntimeException | Error ex) {
 			if (connection != null) {
 				connection.close();
 			}
 			throw ex;
-		}
-		finally {
-			check.identities().recordAttempt(node);
 		}
 	}
 
@@ -112,6 +120,15 @@ final class ServerSession {
 	 */
 	Vote.@Nullable Failed rejection() {
 		return this.rejection;
+	}
+
+	/**
+	 * Return the {@link #rejection()} or else the failure of a {@link RestartPause},
+	 * which affects only acquisitions and is no reason to replace the connection.
+	 */
+	Vote.@Nullable Failed rejectionOrPause() {
+		Vote.Failed failure = this.rejection;
+		return (failure != null) ? failure : this.pause.current().map(Pause::failure).orElse(null);
 	}
 
 	/** Return whether too few replicas have acknowledged a batch of this connection. */
@@ -187,6 +204,9 @@ final class ServerSession {
 			queries.add(new Query(info("server"),
 					(reply) -> reject(this.check.checkIdentity(this.node, parseInfo(reply)))));
 		}
+		if (this.looksForRestart) {
+			queries.add(new Query(info("server"), this::failIfRestarted));
+		}
 		boolean countsReplicas = this.replicas.claimRefresh();
 		if (countsReplicas) {
 			long askedAt = this.replicas.now();
@@ -200,6 +220,18 @@ final class ServerSession {
 		}
 		this.firstBatch = false;
 		return queries;
+	}
+
+	/** Discard the votes of a new server, which the next connection then examines. */
+	private void failIfRestarted(@Nullable Object reply) {
+		ServerInfo current = parseInfo(reply);
+		if (current.get("run_id").isPresent() && !current.isSameProcess(this.server) && this.pause.isYoung(current)) {
+			throw switchedServer();
+		}
+	}
+
+	private static RuntimeException switchedServer() {
+		return new RedisConnectionFailureException("The driver has switched to another server");
 	}
 
 	private void checkSentinels(@Nullable Object reply) {
@@ -224,8 +256,8 @@ final class ServerSession {
 		Supplier<List<?>> sent = this.connection.send(List.of(info("server"), write), wait);
 		return () -> {
 			List<?> replies = sent.get();
-			if (!parseInfo(replies.get(0)).get("run_id").equals(this.runId)) {
-				throw new RedisConnectionFailureException("The driver has switched to another server");
+			if (!parseInfo(replies.get(0)).isSameProcess(this.server)) {
+				throw switchedServer();
 			}
 			checkReplicas(wait, replies.get(2));
 		};

@@ -20,6 +20,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.core.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.core.node.LockCommand;
 import io.github.redlock.internal.core.node.LockNode;
@@ -91,7 +92,8 @@ class ApplicationPoolNodeIT {
 
 	private final Jedis administrator = this.opened.add(this.server.connect());
 
-	private final RedisLockNodes nodes = new RedisLockNodes("redlock:", Duration.ZERO, TIMEOUT, TIMEOUT, TIMEOUT);
+	private final RedisLockNodes nodes = new RedisLockNodes("redlock:", TestConnections.DEFAULT_POLICY, TIMEOUT,
+			TIMEOUT, TIMEOUT);
 
 	private final Queue<String> events = new ConcurrentLinkedQueue<>();
 

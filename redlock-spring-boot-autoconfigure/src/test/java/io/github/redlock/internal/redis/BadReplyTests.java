@@ -75,8 +75,8 @@ class BadReplyTests {
 			try (Server first = new Server(input.random().nextLong(), 0);
 					Server second = new Server(input.random().nextLong(), input.anyOf(List.of(0.0, 0.5, 1.0)));
 					Server third = new Server(input.random().nextLong(), input.anyOf(List.of(0.5, 1.0)));
-					RedisLockNodes nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofMillis(500),
-							Duration.ofMillis(160), Duration.ofSeconds(1))) {
+					RedisLockNodes nodes = new RedisLockNodes("", TestConnections.DEFAULT_POLICY,
+							Duration.ofMillis(500), Duration.ofMillis(160), Duration.ofSeconds(1))) {
 				List<Server> servers = List.of(first, second, third);
 				servers.forEach((server) -> nodes.add(TestConnections.named("node" + server.port()),
 						TestConnections.to(server.port())));

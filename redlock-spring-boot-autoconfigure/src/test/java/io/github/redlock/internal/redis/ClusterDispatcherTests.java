@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.internal.redis.driver.DriverConnection;
@@ -48,7 +49,7 @@ class ClusterDispatcherTests {
 	private volatile boolean down;
 
 	private final ClusterDispatcher dispatcher = new ClusterDispatcher(connector(), this.keys,
-			new ServerCheck(Duration.ZERO, new ServerIdentities(), false),
+			new ServerCheck(TestConnections.DEFAULT_POLICY, new ServerIdentities(), false),
 			(name) -> new ReplicaRequirement(name, 0, Duration.ZERO, this.clock::get, () -> {
 			}), this.clock::get, () -> {
 			});

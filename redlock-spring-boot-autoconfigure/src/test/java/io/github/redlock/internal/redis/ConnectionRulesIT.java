@@ -48,6 +48,7 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -213,11 +214,12 @@ class ConnectionRulesIT {
 
 	@ParameterizedTest
 	@MethodSource("all")
-	void quarantinesRecentlyStartedServerExceptInCluster(ConnectionPath path) {
+	void quarantinesRecentlyStartedServerOrRejectsQuarantineOfCluster(ConnectionPath path) {
 		Settings settings = this.plain.settings(path)
 			.global("restart-quarantine", Redlock.Builder::restartQuarantine, Duration.ofHours(1));
 		if (path.topology() == Topology.CLUSTER) {
-			path.run(settings, (redlock) -> assertThat(redlock.acquire("a").release()).isTrue());
+			assertThatException().isThrownBy(() -> path.run(settings, Redlock::status))
+				.withStackTraceContaining("redlock.restart-quarantine has no effect");
 		}
 		else {
 			assertUnavailable(path, settings, "restarted recently");

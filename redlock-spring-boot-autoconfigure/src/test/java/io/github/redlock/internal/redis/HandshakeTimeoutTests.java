@@ -31,7 +31,7 @@ class HandshakeTimeoutTests {
 	@Timeout(60)
 	void reconnectsAfterHandshakeTimeout() throws Exception {
 		try (ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-				RedisLockNodes nodes = new RedisLockNodes("", Duration.ZERO, Duration.ofSeconds(1),
+				RedisLockNodes nodes = new RedisLockNodes("", TestConnections.DEFAULT_POLICY, Duration.ofSeconds(1),
 						Duration.ofMillis(100), Duration.ofSeconds(1))) {
 			listener.setSoTimeout(20_000);
 			nodes.add(TestConnections.named("silent"),

@@ -76,8 +76,8 @@ class ReplicatedNodeIT {
 		this.factory = factory;
 		this.opened.add(((DisposableBean) this.factory)::destroy);
 		// Many of these tests wait for the replica timeout, so it is half of the default.
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
-				CommandTimeout.of(null, 1).readTimeout(), Duration.ofMillis(500)));
+		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", TestConnections.DEFAULT_POLICY,
+				Duration.ofSeconds(1), CommandTimeout.of(null, 1).readTimeout(), Duration.ofMillis(500)));
 		nodes.add("node", this.factory, waitForReplicas);
 		return nodes.nodes().get(0);
 	}
@@ -160,8 +160,8 @@ class ReplicatedNodeIT {
 	@EnumSource
 	void everyGrantNeedsTheReplicaButNoReleaseDoes(RequestKind kind) {
 		// The replica never exists, so do not wait for the default timeout.
-		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", Duration.ZERO, Duration.ofSeconds(1),
-				CommandTimeout.of(null, 1).readTimeout(), Duration.ofMillis(1)));
+		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", TestConnections.DEFAULT_POLICY,
+				Duration.ofSeconds(1), CommandTimeout.of(null, 1).readTimeout(), Duration.ofMillis(1)));
 		nodes.add(new NodeSettings("node", "node", Topology.DIRECT, 1), TestConnections.to(this.master.port()));
 		LockNode node = nodes.nodes().get(0);
 		LockRequest request = kind.request(1, Duration.ofMinutes(1));

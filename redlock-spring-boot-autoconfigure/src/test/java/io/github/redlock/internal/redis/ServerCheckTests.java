@@ -8,6 +8,7 @@ package io.github.redlock.internal.redis;
 import java.time.Duration;
 
 import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.script.ServerInfo;
 import io.github.redlock.support.LogCapture;
@@ -34,6 +35,7 @@ class ServerCheckTests {
 			no persistence but quarantine,  run_id:a aof_enabled:0,                             30,
 			eviction,                       run_id:a maxmemory:9 maxmemory_policy:volatile-lru, 30, volatile-lru
 			eviction policy without limit,  run_id:a maxmemory:0 maxmemory_policy:volatile-lru, 0,
+			eviction with unknown limit,    run_id:a maxmemory_policy:volatile-lru,             0,  volatile-lru
 			limit without eviction,         run_id:a maxmemory:9 maxmemory_policy:noeviction,   0,
 			I/O threads,                    run_id:a redis_version:8.6.2 io_threads_active:1,   0,  io-threads
 			I/O threads but quarantine,     run_id:a redis_version:8.6.2 io_threads_active:1,   30,
@@ -46,12 +48,13 @@ class ServerCheckTests {
 		assertThat(this.identities.warnings("node")).hasSize((warning != null) ? 1 : 0)
 			.allMatch((text) -> text.contains(warning));
 		assertThat(this.identities.mayLoseKeys("node")).isEqualTo(warning != null);
+		assertThat(this.identities.eviction().isPresent()).isEqualTo("volatile-lru".equals(warning));
 	}
 
 	@Test
 	void loadingServerIsCheckedLaterInsteadOfReportedAsNotPersistent() {
 		ServerIdentities identities = new ServerIdentities();
-		ServerCheck check = new ServerCheck(Duration.ZERO, identities, true);
+		ServerCheck check = new ServerCheck(TestConnections.DEFAULT_POLICY, identities, true);
 		assertThat(check.check("node", ServerInfo.parse("run_id:a\nloading:1\naof_enabled:0"), false).error())
 			.hasMessageContaining("loading");
 		assertThat(identities.warnings("node")).isEmpty();
@@ -74,8 +77,8 @@ class ServerCheckTests {
 	@ParameterizedTest
 	@CsvSource({ "PT30S,30,true", "PT30S,31,false", "PT30.001S,31,true", "PT30.001S,32,false", "PT0S,0,false" })
 	void quarantineEndsOnlyWhenAllEarlierLocksMustHaveExpired(Duration quarantine, int uptime, boolean quarantined) {
-		Vote.Failed failure = new ServerCheck(quarantine, this.identities, true).check("node",
-				ServerInfo.parse("run_id:a\nuptime_in_seconds:" + uptime), false);
+		Vote.Failed failure = new ServerCheck(new ServerPolicy(quarantine, quarantine, false), this.identities, true)
+			.check("node", ServerInfo.parse("run_id:a\nuptime_in_seconds:" + uptime), false);
 		assertThat(failure != null).isEqualTo(quarantined);
 	}
 
@@ -85,7 +88,8 @@ class ServerCheckTests {
 	}
 
 	private Vote.Failed check(String info, int quarantineSeconds) {
-		return new ServerCheck(Duration.ofSeconds(quarantineSeconds), this.identities, true).check("node",
+		Duration quarantine = Duration.ofSeconds(quarantineSeconds);
+		return new ServerCheck(new ServerPolicy(quarantine, quarantine, false), this.identities, true).check("node",
 				ServerInfo.parse(info.replace(" ", "\r\n")), false);
 	}
 

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.github.redlock.RedlockStatus.FailureReason;
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.core.node.LockCommand;
 import io.github.redlock.internal.core.node.LockMessage;
 import io.github.redlock.internal.core.node.LockRequest;
@@ -70,8 +71,11 @@ class ServerDispatcherTests {
 		ReplicaRequirement replicas = new ReplicaRequirement("node", waitForReplicas, Duration.ofSeconds(1), () -> 0,
 				() -> {
 				});
-		return new ServerDispatcher("node", replicas, () -> ServerSession.open("node", this::open,
-				new ServerCheck(Duration.ZERO, new ServerIdentities(), false), "probe", Topology.DIRECT, replicas),
+		RestartPause pause = new RestartPause("node", Duration.ofSeconds(30), this.clock::get);
+		return new ServerDispatcher("node", replicas,
+				() -> ServerSession.open("node", this::open,
+						new ServerCheck(TestConnections.DEFAULT_POLICY, new ServerIdentities(), false), "probe",
+						Topology.DIRECT, replicas, pause),
 				this.clock::get, () -> {
 				});
 	}

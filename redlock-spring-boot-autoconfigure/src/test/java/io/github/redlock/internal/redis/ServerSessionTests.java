@@ -8,6 +8,7 @@ package io.github.redlock.internal.redis;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.internal.redis.replica.ReplicaRequirement;
@@ -27,11 +28,11 @@ class ServerSessionTests {
 	void closesConnectionIfServerCheckTimesOut() {
 		DriverConnection connection = mock();
 		given(connection.info()).willReturn(new TimeoutException());
-		ServerCheck check = new ServerCheck(Duration.ZERO, new ServerIdentities(), false);
+		ServerCheck check = new ServerCheck(TestConnections.DEFAULT_POLICY, new ServerIdentities(), false);
 		ReplicaRequirement replicas = new ReplicaRequirement("node", 0, Duration.ZERO, () -> 0, () -> {
 		});
-		assertThatThrownBy(
-				() -> ServerSession.open("node", () -> connection, check, "probe", Topology.DIRECT, replicas))
+		assertThatThrownBy(() -> ServerSession.open("node", () -> connection, check, "probe", Topology.DIRECT, replicas,
+				new RestartPause("node", Duration.ZERO, () -> 0)))
 			.hasRootCauseInstanceOf(TimeoutException.class);
 		verify(connection).close();
 	}

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.core.concurrent.TimeSource;
 import io.github.redlock.internal.redis.driver.SpringDataConnection;
 import io.github.redlock.internal.redis.driver.Topology;
@@ -41,7 +42,7 @@ public final class SessionLockNode extends ScriptLockNode {
 
 	private final Pipeline pipeline = new Pipeline();
 
-	private final ServerCheck check = new ServerCheck(Duration.ZERO, new ServerIdentities(), true);
+	private final ServerCheck check = new ServerCheck(TestConnections.DEFAULT_POLICY, new ServerIdentities(), true);
 
 	private final TimeSource time;
 
@@ -50,6 +51,8 @@ public final class SessionLockNode extends ScriptLockNode {
 	private final Supplier<Connection> opener;
 
 	private final ReplicaRequirement replicas;
+
+	private final RestartPause pause;
 
 	private Runnable onProgress;
 
@@ -71,6 +74,7 @@ public final class SessionLockNode extends ScriptLockNode {
 		this.topology = topology;
 		this.opener = opener;
 		this.replicas = new ReplicaRequirement("node", null, REPLICA_TIMEOUT, time::nanoTime, () -> this.generation++);
+		this.pause = new RestartPause("node", this.check.policy().pause(false), time::nanoTime);
 		keepAlive();
 	}
 
@@ -109,7 +113,7 @@ public final class SessionLockNode extends ScriptLockNode {
 			return;
 		}
 		List<Pipeline.Outcome> unsent = new ArrayList<>();
-		List<Invocation> batch = this.pipeline.nextBatch(this.session.rejection(), true, unsent);
+		List<Invocation> batch = this.pipeline.nextBatch(this.session.rejectionOrPause(), true, unsent);
 		if (!batch.isEmpty()) {
 			Wait wait = batch.stream().anyMatch(Invocation::requiresReplicas) ? this.replicas.nextWait() : null;
 			this.waiting = wait != null;
@@ -123,7 +127,7 @@ public final class SessionLockNode extends ScriptLockNode {
 		disconnect();
 		this.connection = this.opener.get();
 		this.session = ServerSession.open("node", () -> this.connection, this.check, "probe", this.topology,
-				this.replicas);
+				this.replicas, this.pause);
 		this.pipeline.connected(Pipeline.Target.SINGLE_REQUESTS, false);
 		this.onProgress.run();
 	}
@@ -150,7 +154,7 @@ public final class SessionLockNode extends ScriptLockNode {
 			return;
 		}
 		List<Pipeline.Outcome> outcomes = new ArrayList<>();
-		Throwable error = this.pipeline.accept(replies, this.session.rejection(), outcomes);
+		Throwable error = this.pipeline.accept(replies, this.session.rejectionOrPause(), outcomes);
 		this.established |= error == null;
 		outcomes.forEach(Pipeline.Outcome::deliver);
 		if (error != null) {

@@ -18,6 +18,7 @@ import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.internal.core.quorum.CommandTimeout;
 import io.github.redlock.internal.redis.NodeSettings;
 import io.github.redlock.internal.redis.RedisLockNodes;
+import io.github.redlock.internal.redis.ServerPolicy;
 import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.internal.redis.jedis.JedisFactorySource;
 import io.github.redlock.internal.redis.lettuce.LettuceFactorySource;
@@ -115,7 +116,7 @@ final class RedlockContender implements Contender {
 	}
 
 	private static RedisLockNodes noNodes(String keyPrefix, int count) {
-		return new RedisLockNodes(keyPrefix, Duration.ZERO, Duration.ofSeconds(1),
+		return new RedisLockNodes(keyPrefix, new ServerPolicy(null, Duration.ofSeconds(30), false), Duration.ofSeconds(1),
 				CommandTimeout.of(null, count).readTimeout(), Duration.ofSeconds(1));
 	}
 

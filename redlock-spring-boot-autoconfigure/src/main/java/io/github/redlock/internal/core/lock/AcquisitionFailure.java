@@ -92,10 +92,17 @@ record AcquisitionFailure(Reason reason, String detail, @Nullable String owner, 
 				null, round.lastError());
 	}
 
-	/** Describe a missing quorum to a caller that has not contacted the nodes itself. */
-	static AcquisitionFailure noQuorum(NodeGroup nodes) {
-		return findDriverFault(nodes.members.stream().flatMap((member) -> Stream.ofNullable(member.health.failure())))
-			.orElse(NO_QUORUM);
+	/** Describe the failure of a caller that has not contacted the nodes itself. */
+	static AcquisitionFailure noTurn(LockSettings settings, NodeGroup nodes) {
+		if (!nodes.quorum.isAvailable()) {
+			return findDriverFault(
+					nodes.members.stream().flatMap((member) -> Stream.ofNullable(member.health.failure())))
+				.orElse(NO_QUORUM);
+		}
+		return nodes.findBlockingPause()
+			.map((pause) -> new AcquisitionFailure(Reason.NO_QUORUM,
+					"no quorum of nodes is available, because " + pause.describe(), null, pause.error()))
+			.orElseGet(() -> held(settings, null));
 	}
 
 	/**

@@ -137,4 +137,21 @@ public interface LockNode extends AutoCloseable {
 		return Duration.ZERO;
 	}
 
+	/**
+	 * Return the pause during which the node, or one of its shards, fails acquisitions
+	 * because it has lost keys in a restart. The node still serves all other commands.
+	 */
+	default Optional<Pause> restartPause() {
+		return Optional.empty();
+	}
+
+	/**
+	 * The state of a {@linkplain #restartPause() pause}.
+	 *
+	 * @param elapsedNanos the time since the pause began
+	 * @param failure the vote on an acquisition, which names the remaining time
+	 */
+	record Pause(long elapsedNanos, Vote.Failed failure) {
+	}
+
 }

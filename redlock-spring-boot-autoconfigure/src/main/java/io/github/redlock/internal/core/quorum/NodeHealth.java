@@ -234,7 +234,7 @@ public final class NodeHealth {
 				}
 			}
 			case REJECTED -> logRejection(failure);
-			case DOWN -> {
+			case DOWN, RESTARTED -> {
 			}
 		}
 	}
@@ -254,6 +254,10 @@ public final class NodeHealth {
 
 	/** Report a failure, unless the node is closed or the request was never sent. */
 	private boolean record(Vote.Failed failure) {
+		if (failure.reason() == FailureReason.RESTARTED) {
+			// The node is healthy, and must stay available for renewals and repairs.
+			return false;
+		}
 		if (this.failingSince == null && !failure.isError() && !failure.equals(Vote.Failed.EXPIRED)) {
 			this.failingSince = this.time.nanoTime();
 		}

@@ -36,8 +36,6 @@ public final class TtlValidator {
 
 	private final Duration quarantine;
 
-	private final Set<Duration> tooLong = ConcurrentHashMap.newKeySet();
-
 	TtlValidator(Duration responseTime, List<? extends LockNode> nodes) {
 		this.quarantine = nodes.stream()
 			.map(LockNode::restartQuarantine)
@@ -57,24 +55,15 @@ public final class TtlValidator {
 	}
 
 	/**
-	 * Warn about a TTL that outlasts the quarantine. A minimum hold time is not checked.
-	 * Its work has ended, so losing it causes no second holder, whereas a quarantine of
-	 * that length could stop all locking for hours.
+	 * Reject a TTL that outlasts the quarantine. A minimum hold time is not checked. Its
+	 * work has ended, so losing it causes no second holder, whereas a quarantine of that
+	 * length could stop all locking for hours.
+	 * @throws IllegalArgumentException if the TTL is too long
 	 */
-	public void warnIfAboveQuarantine(Duration ttl) {
-		if (isAboveQuarantine(ttl) && this.tooLong.size() < MAX_WARNINGS && this.tooLong.add(ttl)) {
-			logger.warn("{}", describe(ttl));
-		}
-	}
-
 	public void rejectIfAboveQuarantine(Duration ttl) {
-		if (isAboveQuarantine(ttl)) {
+		if (!this.quarantine.isZero() && ttl.compareTo(this.quarantine) > 0) {
 			throw new IllegalArgumentException(describe(ttl));
 		}
-	}
-
-	private boolean isAboveQuarantine(Duration duration) {
-		return !this.quarantine.isZero() && duration.compareTo(this.quarantine) > 0;
 	}
 
 	private String describe(Duration ttl) {

@@ -90,6 +90,14 @@ public abstract class DriverConnection implements AutoCloseable {
 	}
 
 	/**
+	 * Return whether replies can come from a new socket, because this class cannot notice
+	 * that the driver {@linkplain #reconnectsSilently() has reconnected}.
+	 */
+	public boolean hidesReconnects() {
+		return reconnectsSilently();
+	}
+
+	/**
 	 * Return whether the connection must be replaced before the next batch, for example
 	 * because it is closed or its server is no longer the master.
 	 */

@@ -175,6 +175,11 @@ final class LettuceDriverConnection extends SpringDataConnection {
 	}
 
 	@Override
+	public boolean hidesReconnects() {
+		return this.routed || socket().isEmpty();
+	}
+
+	@Override
 	public boolean isStale() {
 		return this.disconnected || super.isStale();
 	}

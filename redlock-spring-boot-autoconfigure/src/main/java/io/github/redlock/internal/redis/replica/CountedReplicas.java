@@ -232,7 +232,7 @@ final class CountedReplicas {
 		boolean hasPromoted(ServerInfo server, long now) {
 			// The reported uptime can be up to one second too high.
 			long uptime = TimeUnit.SECONDS.toNanos(server.number("uptime_in_seconds").orElse(0) - 1);
-			return !server.get("role").orElse("").equals("slave") && uptime > now - this.runningAt
+			return !server.isReplica() && uptime > now - this.runningAt
 					&& server.get("master_replid2").orElse("").equals(this.id)
 					&& server.number("second_repl_offset").orElse(Long.MAX_VALUE) > this.offset;
 		}

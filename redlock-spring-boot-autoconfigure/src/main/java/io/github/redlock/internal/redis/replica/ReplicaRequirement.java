@@ -8,6 +8,7 @@ package io.github.redlock.internal.redis.replica;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 import io.github.redlock.RedlockStatus.FailureReason;
@@ -73,6 +74,14 @@ public final class ReplicaRequirement {
 	private @Nullable Long rejectedAt;
 
 	/**
+	 * How to enable the {@code WAIT} command, if the server has rejected the last one.
+	 */
+	private @Nullable String waitFix;
+
+	/** Whether the server reports replicas, none of which can be counted. */
+	private boolean undescribed;
+
+	/**
 	 * Create the requirement for one server.
 	 * @param configured a fixed number of replicas, or {@code null} to count them
 	 * @param timeout how long the server waits for its replicas
@@ -108,6 +117,7 @@ public final class ReplicaRequirement {
 			this.server = runId;
 			this.replicated = false;
 			this.rejectedAt = null;
+			this.waitFix = null;
 			this.warnings.serverChanged();
 		}
 		if (!info.mode().equals("sentinel")) {
@@ -144,6 +154,7 @@ public final class ReplicaRequirement {
 		}
 		int count = this.counted.size();
 		this.listed = info.replicas().size();
+		this.undescribed = info.hasOnlyUndescribedReplicas();
 		this.disconnected = this.counted.countDisconnected(info);
 		this.replicated &= count > 0;
 		this.refreshAt = now() + ((this.configured == null && info.addresses(Replica::online).size() > count)
@@ -188,6 +199,7 @@ public final class ReplicaRequirement {
 	 */
 	public synchronized Vote.@Nullable Failed check(Wait wait, @Nullable Object reply) {
 		this.failing = false;
+		this.waitFix = (!(reply instanceof Long) && rejectsWait(reply)) ? fix(reply) : null;
 		if (reply instanceof Long replicas) {
 			this.everAcknowledged = true;
 			this.warnings.waitAccepted();
@@ -253,6 +265,21 @@ public final class ReplicaRequirement {
 	private void warnIfHidden(ReplicationInfo info) {
 		this.warnings
 			.trackHidden(this.configured == null && StringUtils.hasLength(this.server) && info.hidesReplicas());
+	}
+
+	/**
+	 * Describe the problem and its fix if the server has replicas for which this client
+	 * cannot wait, unless it is configured not to wait.
+	 */
+	public synchronized Optional<String> unawaited() {
+		String problem = "Redis node " + this.name + " has replicas, but the library cannot wait for them, because ";
+		if (this.waitFix != null && (this.listed > 0 || this.undescribed)) {
+			return Optional.of(problem + "WAIT is denied or unsupported. " + this.waitFix);
+		}
+		return (this.configured == null && this.undescribed)
+				? Optional.of(problem + "INFO does not describe them. If the server supports the WAIT command, set"
+						+ " wait-for-replicas to their number")
+				: Optional.empty();
 	}
 
 	public synchronized List<String> warnings() {

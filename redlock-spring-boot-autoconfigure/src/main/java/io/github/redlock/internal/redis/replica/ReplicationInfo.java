@@ -66,6 +66,12 @@ record ReplicationInfo(String id, long offset, Map<String, Replica> replicas, Op
 				|| this.replicas.values().stream().anyMatch(Replica::placeholder);
 	}
 
+	/** Return whether the server reports replicas, but the state of none of them. */
+	boolean hasOnlyUndescribedReplicas() {
+		return this.reported.orElse(this.replicas.size()) > 0
+				&& this.replicas.values().stream().allMatch(Replica::placeholder);
+	}
+
 	/** Return the addresses of the replicas that meet a condition. */
 	Set<String> addresses(Predicate<Replica> condition) {
 		Map<String, Replica> matching = new TreeMap<>(this.replicas);

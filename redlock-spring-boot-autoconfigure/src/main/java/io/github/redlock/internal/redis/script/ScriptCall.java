@@ -60,6 +60,7 @@ public abstract class ScriptCall {
 		return switch (reason) {
 			case UNREPLICATED -> requiresReplicas();
 			case QUARANTINED -> requiresServerCheck() && !restoresCounters();
+			case RESTARTED -> isAcquisition();
 			default -> requiresServerCheck();
 		};
 	}
@@ -81,6 +82,11 @@ public abstract class ScriptCall {
 	/** Return whether the reply counts only if replicas have acknowledged the call. */
 	public boolean requiresReplicas() {
 		return this.script == LockScript.PROBE;
+	}
+
+	/** Return whether this call asks for a new lock, permit or reservation. */
+	boolean isAcquisition() {
+		return false;
 	}
 
 	/** Return whether this call deletes keys or shortens their TTL. */

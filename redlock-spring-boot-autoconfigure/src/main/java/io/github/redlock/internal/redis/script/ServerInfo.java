@@ -66,16 +66,45 @@ public record ServerInfo(Map<String, String> fields) {
 			.or(() -> get("redis_version").map("Redis "::concat));
 	}
 
+	public boolean isLoading() {
+		return "1".equals(this.fields.get("loading"));
+	}
+
+	public boolean isReplica() {
+		return "slave".equals(this.fields.get("role"));
+	}
+
+	public boolean isSameProcess(ServerInfo other) {
+		return get("run_id").equals(other.get("run_id"));
+	}
+
+	/**
+	 * Return whether this master has its data from another master, whose replica it was.
+	 * Since Redis 7.0, a master that starts from a snapshot also reports a former
+	 * replication history, but it has received no replication traffic.
+	 */
+	public boolean isPromoted() {
+		long formerOffset = number("second_repl_offset").orElse(-1);
+		// A replica that has never reached its master reports an offset of one.
+		return formerOffset > 0 && number("total_net_repl_input_bytes").orElse(formerOffset - 1) > 0;
+	}
+
+	/** Return whether the server reports that a restart can lose confirmed writes. */
+	public boolean losesWritesInRestart() {
+		return lacksAof() || repliesBeforeFsync();
+	}
+
 	/**
 	 * Return a warning for each server setting that could allow two clients to hold the
 	 * same lock.
 	 */
-	public List<String> warnings(boolean quarantined) {
+	public List<String> warnings(boolean quarantined, boolean evictionAllowed) {
 		List<String> warnings = new ArrayList<>();
-		if (evictsKeys()) {
+		if (evictsKeys() && !evictionAllowed) {
 			warnings.add("maxmemory-policy " + evictionPolicy()
 					+ " with a memory limit can evict held locks (use noeviction and keep spare memory or, if a"
-					+ " cache relies on eviction, stop all instances and move the locks to a separate server)");
+					+ " cache relies on eviction, stop all instances and move the locks to a separate server;"
+					+ " new instances fail to start unless redlock.allow-eviction is true)");
 		}
 		if (!quarantined && lacksAof()) {
 			warnings.add("a restart loses held locks because AOF persistence is disabled (set appendonly yes and"
@@ -100,15 +129,16 @@ public record ServerInfo(Map<String, String> fields) {
 	 * @param quarantined whether the restart quarantine covers a loss in a restart
 	 */
 	public boolean mayLoseKeys(boolean quarantined) {
-		return get("run_id").isEmpty() || evictsKeys() || (!quarantined && (lacksAof() || repliesBeforeFsync()));
+		return get("run_id").isEmpty() || evictsKeys() || (!quarantined && losesWritesInRestart());
 	}
 
-	private String evictionPolicy() {
+	public String evictionPolicy() {
 		return get("maxmemory_policy").orElse("noeviction");
 	}
 
-	private boolean evictsKeys() {
-		return !evictionPolicy().equals("noeviction") && !get("maxmemory").orElse("0").equals("0");
+	public boolean evictsKeys() {
+		// Redis Enterprise has a memory limit, but does not report it.
+		return !evictionPolicy().equals("noeviction") && !"0".equals(this.fields.get("maxmemory"));
 	}
 
 	private boolean lacksAof() {

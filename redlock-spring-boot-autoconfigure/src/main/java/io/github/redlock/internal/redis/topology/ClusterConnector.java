@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,12 +55,20 @@ public final class ClusterConnector {
 	/** The node IDs in the latest topology that had any. */
 	private volatile Set<String> knownIds = Set.of();
 
+	/** The node IDs of the masters in the latest topology. */
+	private volatile Map<Address, String> masterIds = Map.of();
+
 	public ClusterConnector(NodeConnector connector) {
 		this.connector = connector;
 	}
 
 	public String node() {
 		return this.connector.node();
+	}
+
+	/** Return the node ID of a master in the latest topology, if it has one. */
+	public Optional<String> idOf(Address master) {
+		return Optional.ofNullable(this.masterIds.get(master));
 	}
 
 	/**
@@ -127,10 +136,12 @@ public final class ClusterConnector {
 	private static Set<String> idsOf(List<?> ranges) {
 		return ranges.stream()
 			.flatMap((range) -> ((List<?>) range).stream().skip(2))
-			.flatMap((server) -> ((List<?>) server).stream().skip(2).limit(1))
-			.map(QueryCall::text)
-			.filter(StringUtils::hasText)
+			.flatMap((server) -> readId((List<?>) server).stream())
 			.collect(Collectors.toSet());
+	}
+
+	private static Optional<String> readId(List<?> server) {
+		return server.stream().skip(2).limit(1).map(QueryCall::text).filter(StringUtils::hasText).findFirst();
 	}
 
 	private static ConnectionFailure otherCluster(Address address) {
@@ -160,15 +171,19 @@ public final class ClusterConnector {
 		}
 		Map<Address, BitSet> masters = new HashMap<>();
 		Map<Address, String> found = new HashMap<>();
+		Map<Address, String> foundIds = new HashMap<>();
 		for (Object each : ranges) {
 			List<?> range = (List<?>) each;
-			masters.computeIfAbsent(addressOf((List<?>) range.get(2), source), (master) -> new BitSet())
-				.set(number(range.get(0)), number(range.get(1)) + 1);
+			List<?> master = (List<?>) range.get(2);
+			Address address = addressOf(master, source);
+			readId(master).ifPresent((id) -> foundIds.put(address, id));
+			masters.computeIfAbsent(address, (key) -> new BitSet()).set(number(range.get(0)), number(range.get(1)) + 1);
 			for (Object server : range.subList(2, range.size())) {
 				found.put(addressOf((List<?>) server, source), hostNameOf((List<?>) server));
 			}
 		}
 		this.members = found;
+		this.masterIds = foundIds;
 		Set<String> ids = idsOf(ranges);
 		if (!ids.isEmpty()) {
 			this.knownIds = ids;
