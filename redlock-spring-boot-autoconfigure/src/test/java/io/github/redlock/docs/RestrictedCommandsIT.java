@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
@@ -59,12 +60,26 @@ class RestrictedCommandsIT {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
-			WAIT    | warning     | ''          | set wait-for-replicas to 0
 			INFO    | warning     | warning     | support the WAIT command
 			TIME    | permit read | permit read | require the TIME command
 			PUBLISH | ''          | ''          | ''
 			""")
 	void serverWithoutCommand(String command, String before, String after, String message) throws IOException {
+		check(command, replicatedMasterWithout(command), before, after, message);
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void serverWithoutWaitStartsWithAdvisedSetting(ClientType driver) throws IOException {
+		ApplicationContextRunner runner = runner(replicatedMasterWithout("WAIT"), driver);
+		// The library needs WAIT only after it has counted the new replica.
+		await().untilAsserted(() -> runner
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("redlock.wait-for-replicas=0")));
+		assertProblems(runner.withPropertyValues(advice("WAIT")), "", "");
+	}
+
+	/** Start a master and its replica, and return the property that lists the master. */
+	private String replicatedMasterWithout(String command) {
 		RedisServer master = this.opened
 			.add(new RedisServer("--rename-command", command, "", "--repl-diskless-sync-delay", "0"));
 		RedisServer replica = this.opened.add(new RedisServer("--replicaof", "127.0.0.1", "" + master.port()));
@@ -72,7 +87,7 @@ class RestrictedCommandsIT {
 		await().until(() -> jedis.info("replication").contains("master_link_status:up"));
 		this.opened.add(master.connect()).set("replicated", "");
 		await().until(() -> jedis.exists("replicated"));
-		check(command, "redlock.nodes=127.0.0.1:" + master.port(), before, after, message);
+		return "redlock.nodes=127.0.0.1:" + master.port();
 	}
 
 	@ParameterizedTest
@@ -141,7 +156,6 @@ class RestrictedCommandsIT {
 			LockHandle lock = redlock.acquire("a", WAITING).extend();
 			CompletableFuture<LockHandle> waiter = two.getBean(Redlock.class).acquireAsync("a", WAITING);
 			await().until(() -> redlock.inspect("a").orElseThrow().waiters() == 1);
-			// The library needs WAIT only after it has counted the new replica.
 			await().untilAsserted(() -> {
 				Map<String, String> problems = findProblems(redlock);
 				assertThat(String.join(" ", problems.keySet())).as("%s", problems).isEqualTo(names);

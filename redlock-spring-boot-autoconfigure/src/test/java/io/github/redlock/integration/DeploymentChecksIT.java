@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
+import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
@@ -22,7 +23,6 @@ import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.support.AutoCloseExtension;
-import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.ShortShutdown;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -39,6 +39,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
 /** Tests for the handling of unsafe or restricted deployments. */
@@ -47,8 +48,7 @@ class DeploymentChecksIT {
 	@RegisterExtension
 	private final AutoCloseExtension opened = new AutoCloseExtension();
 
-	private final RedisServer server = this.opened
-		.add(new RedisServer("--maxmemory", "50mb", "--maxmemory-policy", "volatile-lru"));
+	private final RedisServer server = this.opened.add(new RedisServer());
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(
@@ -61,7 +61,7 @@ class DeploymentChecksIT {
 		this.runner.withPropertyValues("redlock.client-type=" + driver).run((context) -> {
 			RedlockHealth health = RedlockHealth.of(context.getBean(DefaultRedlock.class));
 			assertThat(health.up()).isTrue();
-			assertThat(health.details().toString()).contains("volatile-lru", "appendonly").doesNotContain("run_id");
+			assertThat(health.details().toString()).contains("appendonly").doesNotContain("run_id");
 		});
 	}
 
@@ -102,20 +102,27 @@ class DeploymentChecksIT {
 	}
 
 	@Test
+	void rejectsProgrammaticTtlAboveQuarantine() {
+		this.runner.withPropertyValues("redlock.restart-quarantine=30s")
+			.run((context) -> assertThatIllegalArgumentException()
+				.isThrownBy(() -> context.getBean(Redlock.class).acquire("a", Duration.ofSeconds(31)))
+				.withMessageContaining("TTL 31000ms exceeds redlock.restart-quarantine"));
+	}
+
+	@Test
 	@Tag("long")
-	void warnsIfProgrammaticTtlExceedsQuarantineButNotAboutMinimumHoldTime() {
-		this.runner.withPropertyValues("redlock.restart-quarantine=1s", "redlock.ttl=1s").run((context) -> {
+	void rejectsExtensionAboveQuarantineButNotMinimumHoldTime() {
+		Duration quarantine = Duration.ofSeconds(2);
+		this.runner.withPropertyValues("redlock.restart-quarantine=2s", "redlock.ttl=2s").run((context) -> {
 			LockOptions options = LockOptions.builder()
 				.waitTime(Duration.ofSeconds(20))
 				.holdAtLeast(Duration.ofSeconds(7))
 				.build();
-			assertThat(String.join("\n",
-					LogCapture.during(() -> context.getBean(Redlock.class)
-						.acquire("a", options.withTtl(Duration.ofSeconds(8)))
-						.extend(Duration.ofSeconds(9))
-						.releaseAfter(Duration.ofSeconds(10)))))
-				.contains("TTL 8000ms exceeds", "TTL 9000ms exceeds")
-				.doesNotContain("7000ms", "10000ms");
+			LockHandle lock = context.getBean(Redlock.class).acquire("a", options);
+			assertThatIllegalArgumentException().isThrownBy(() -> lock.extend(quarantine.plusMillis(1)))
+				.withMessageContaining("TTL 2001ms exceeds");
+			lock.extend(quarantine).releaseAfter(Duration.ofSeconds(10));
+			assertThat(this.opened.add(this.server.connect()).pttl("redlock:a")).isGreaterThan(quarantine.toMillis());
 		});
 	}
 

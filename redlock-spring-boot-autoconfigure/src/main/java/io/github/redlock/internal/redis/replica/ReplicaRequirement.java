@@ -78,7 +78,7 @@ public final class ReplicaRequirement {
 	 */
 	private @Nullable String waitFix;
 
-	/** Whether the server reports replicas, none of which can be counted. */
+	/** Whether a new connection has found replicas, none of which can be counted. */
 	private boolean undescribed;
 
 	/**
@@ -120,6 +120,7 @@ public final class ReplicaRequirement {
 			this.waitFix = null;
 			this.warnings.serverChanged();
 		}
+		this.undescribed = ReplicationInfo.of(info).hasOnlyUndescribedReplicas(info.mode().equals("cluster"));
 		if (!info.mode().equals("sentinel")) {
 			warnIfHidden(ReplicationInfo.of(info));
 		}
@@ -154,7 +155,6 @@ public final class ReplicaRequirement {
 		}
 		int count = this.counted.size();
 		this.listed = info.replicas().size();
-		this.undescribed = info.hasOnlyUndescribedReplicas();
 		this.disconnected = this.counted.countDisconnected(info);
 		this.replicated &= count > 0;
 		this.refreshAt = now() + ((this.configured == null && info.addresses(Replica::online).size() > count)

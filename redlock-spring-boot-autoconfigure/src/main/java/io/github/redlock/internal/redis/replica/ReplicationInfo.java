@@ -66,10 +66,14 @@ record ReplicationInfo(String id, long offset, Map<String, Replica> replicas, Op
 				|| this.replicas.values().stream().anyMatch(Replica::placeholder);
 	}
 
-	/** Return whether the server reports replicas, but the state of none of them. */
-	boolean hasOnlyUndescribedReplicas() {
-		return this.reported.orElse(this.replicas.size()) > 0
-				&& this.replicas.values().stream().allMatch(Replica::placeholder);
+	/**
+	 * Return whether the server reports replicas, but the state of none of them.
+	 * @param cluster whether to ignore a mere number, which in Redis 8.8 includes the
+	 * connections of a slot migration
+	 */
+	boolean hasOnlyUndescribedReplicas(boolean cluster) {
+		return this.replicas.isEmpty() ? !cluster && this.reported.orElse(0) > 0
+				: this.replicas.values().stream().allMatch(Replica::placeholder);
 	}
 
 	/** Return the addresses of the replicas that meet a condition. */

@@ -354,6 +354,27 @@ class ReplicaRequirementTests {
 		assertThat(required()).isZero();
 	}
 
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			connected_slaves:1                                                      | true
+			connected_slaves:1 slave0:ip=0.0.0.0,port=0,state=online,offset=0,lag=0 | true
+			connected_slaves:1 slave0:ip=10.0.0.1,state=wait_bgsave,offset=0,lag=0  | false
+			connected_slaves:2 slave0:ip=10.0.0.1,state=online,offset=7,lag=0       | false
+			connected_slaves:1 redis_mode:cluster                                   | false
+			connected_slaves:0                                                      | false
+			role:master                                                             | false
+			""")
+	void replicasThatAreOnlyReportedNeedConfiguredNumber(String replication, boolean unawaited) {
+		ServerInfo info = ServerInfo.parse("run_id:a\n" + replication.replace(' ', '\n'));
+		connect(info);
+		assertThat(this.requirement.unawaited().isPresent()).isEqualTo(unawaited);
+		for (int configured = 0; configured < 2; configured++) {
+			this.requirement = requirement(configured);
+			connect(info);
+			assertThat(this.requirement.unawaited()).isEmpty();
+		}
+	}
+
 	@Test
 	void unknownErrorIsRejectionOnlyUntilWaitHasWorked() {
 		Exception rejected = new JedisDataException("ERR command not support");
