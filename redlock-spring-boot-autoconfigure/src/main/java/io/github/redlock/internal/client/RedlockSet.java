@@ -49,19 +49,23 @@ public record RedlockSet(String name, DefaultRedlock redlock, @Nullable RedisLoc
 	}
 
 	/**
-	 * Close the clients and throw an exception if their restart quarantine applies to no
-	 * node. The sets of an application share that setting, so it is enough that one of
-	 * them needs it.
+	 * Close the client and throw an exception if its restart quarantine applies to no
+	 * node.
+	 * @param others the sets that share that setting, any of which can justify it
 	 */
-	public static void checkQuarantine(List<RedlockSet> sets) {
-		if (!sets.isEmpty() && sets.stream().allMatch((set) -> set.nodes != null && set.nodes.ignoresQuarantine())) {
-			sets.forEach((set) -> set.redlock.close());
+	public void checkQuarantine(List<RedlockSet> others) {
+		if (ignoresQuarantine() && others.stream().allMatch(RedlockSet::ignoresQuarantine)) {
+			this.redlock.close();
 			throw new RedlockConfigurationException(
 					"redlock.restart-quarantine has no effect, because each node is a Redis Cluster, whose masters grant"
 							+ " locks as soon as they start.",
 					"Remove the quarantine. Set appendonly yes and appendfsync always on the servers, first with CONFIG SET"
 							+ " and then in the configuration file.");
 		}
+	}
+
+	private boolean ignoresQuarantine() {
+		return this.nodes != null && this.nodes.ignoresQuarantine();
 	}
 
 	/** Close the connections as soon as no caller holds or waits for a lock. */

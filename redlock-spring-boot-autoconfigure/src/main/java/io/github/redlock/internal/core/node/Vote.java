@@ -115,7 +115,7 @@ public sealed interface Vote {
 
 	/**
 	 * The node did not respond or returned an error. The request may have been executed,
-	 * unless the reason is {@link FailureReason#DOWN} or {@link FailureReason#RESTARTED}.
+	 * unless the reason is {@link FailureReason#DOWN}.
 	 *
 	 * @param reason the category of the failure
 	 * @param error the cause
