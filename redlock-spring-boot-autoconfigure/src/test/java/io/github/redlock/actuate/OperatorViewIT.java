@@ -201,7 +201,7 @@ class OperatorViewIT {
 		this.servers.server(0).start();
 		MeterRegistry meters = this.context.getBean(MeterRegistry.class);
 		await().untilAsserted(() -> {
-			redlock().acquire("a", TTL).release();
+			redlock().acquire("a").release();
 			assertThat(get("/health/redlock"))
 				.contains("\"status\":\"UP\"", "\"availableNodes\":2", "\"state\":\"DEGRADED\"",
 						"\"failure\":\"QUARANTINED\"", "was restarted", "redlock.restart-quarantine")

@@ -27,8 +27,8 @@ abstract class AbstractQuorumIT {
 
 	protected RedisServers servers;
 
-	protected void start(int size) {
-		this.servers = new RedisServers(size);
+	protected void start(int size, String... arguments) {
+		this.servers = new RedisServers(size, arguments);
 	}
 
 	protected DefaultRedlock client() {

@@ -5,6 +5,7 @@
 
 package io.github.redlock.integration;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
@@ -132,8 +134,9 @@ class NodeErrorIT extends AbstractQuorumIT {
 	}
 
 	@Test
-	void reconnectsToNewPrimaryAfterFailover() {
-		start(6);
+	void reconnectsToNewPrimaryAfterFailover(@TempDir Path data) {
+		// The new primaries were never replicas, so they would pause without an AOF.
+		start(6, RedisServer.aofArguments(data));
 		DefaultRedlock redlock = throughProxies(3);
 		redlock.acquire("a", TTL).close();
 		for (int i = 0; i < 3; i++) {
@@ -308,8 +311,8 @@ class NodeErrorIT extends AbstractQuorumIT {
 
 	@Test
 	@Tag("long")
-	void acquiresDuringRollingRestart() {
-		start(3);
+	void acquiresDuringRollingRestart(@TempDir Path data) {
+		start(3, RedisServer.aofArguments(data));
 		DefaultRedlock redlock = listening();
 		redlock.acquire("a", TTL).close();
 		for (RedisServer server : this.servers.servers()) {
@@ -365,13 +368,13 @@ class NodeErrorIT extends AbstractQuorumIT {
 	@Test
 	void restartedNodeIsQuarantined() {
 		start(3);
-		DefaultRedlock redlock = quarantining(Duration.ofSeconds(2));
-		await().ignoreExceptions().untilAsserted(() -> {
-			try (LockHandle warm = redlock.acquire("warm", TTL)) {
+		DefaultRedlock redlock = quarantining(Duration.ofSeconds(5));
+		await().atMost(Duration.ofSeconds(20)).ignoreExceptions().untilAsserted(() -> {
+			try (LockHandle warm = redlock.acquire("warm")) {
 				assertThat(this.servers.holding("redlock:warm")).as("nodes that hold %s", warm).isEqualTo(3);
 			}
 		});
-		LockHandle held = redlock.acquire("a", TTL);
+		LockHandle held = redlock.acquire("a");
 		await().until(() -> this.servers.holding("redlock:a") == 3);
 		for (int i = 0; i < 2; i++) {
 			this.servers.server(i).kill();
@@ -388,7 +391,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 		// result depends on the order in which the nodes respond.
 		held.release();
 		await().atMost(Duration.ofSeconds(20)).ignoreExceptions().untilAsserted(() -> {
-			try (LockHandle lock = redlock.acquire("b", TTL)) {
+			try (LockHandle lock = redlock.acquire("b")) {
 				assertThat(this.servers.holding("redlock:b")).as("nodes that hold %s", lock).isEqualTo(3);
 			}
 		});

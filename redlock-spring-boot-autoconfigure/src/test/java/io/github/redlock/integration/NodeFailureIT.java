@@ -5,6 +5,7 @@
 
 package io.github.redlock.integration;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +16,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
-import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.LockReleaseException;
 import io.github.redlock.internal.client.DefaultRedlock;
@@ -24,6 +25,7 @@ import io.github.redlock.support.FakeCluster.Recorder;
 import io.github.redlock.support.RedisServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -151,8 +153,8 @@ class NodeFailureIT extends AbstractQuorumIT {
 	}
 
 	@Test
-	void acquiresAfterMajorityRecovers() {
-		start(3);
+	void acquiresAfterMajorityRecovers(@TempDir Path data) {
+		start(3, RedisServer.aofArguments(data));
 		DefaultRedlock redlock = client();
 		redlock.acquire("warm-up", TTL).release();
 		fail(2, Failure.KILLED);

@@ -189,7 +189,7 @@ class RestartIT {
 
 	@Test
 	void serverWithAofDoesNotPause(@TempDir Path data) {
-		RedisServer server = this.opened.add(new RedisServer("--appendonly", "yes", "--dir", data.toString()));
+		RedisServer server = this.opened.add(new RedisServer(RedisServer.aofArguments(data)));
 		run(listing(server.port()), (redlock) -> {
 			restart(server);
 			assertLocksWithoutPause(redlock, "a");
@@ -247,6 +247,8 @@ class RestartIT {
 					// The hash tag 'b' selects the first shard, and 'a' the second.
 					assertLocksWithoutPause(redlock, "{b}");
 					cluster.takeOver();
+					Jedis former = this.opened.add(cluster.server(1).connect());
+					await().until(() -> former.info("replication").contains("master_link_status:up"));
 					assertLocksWithoutPause(redlock, "{a}");
 					restart(cluster.server(0));
 					awaitPause(redlock, "{b}");

@@ -94,6 +94,11 @@ public final class RedisServer implements AutoCloseable {
 		return new RedisServer(port, arguments.toArray(String[]::new));
 	}
 
+	/** Return the arguments with which servers keep their locks in a restart. */
+	public static String[] aofArguments(Path directory) {
+		return new String[] { "--appendonly", "yes", "--dir", directory.toString() };
+	}
+
 	public static String[] tlsArguments(int port, Path certificate, Path key) {
 		return new String[] { "--tls-port", String.valueOf(port), "--tls-cert-file", certificate.toString(),
 				"--tls-key-file", key.toString(), "--tls-auth-clients", "no", "--tls-ca-cert-file",
@@ -113,7 +118,7 @@ public final class RedisServer implements AutoCloseable {
 		List<String> command = new ArrayList<>(List.of(EXECUTABLE.toString(), "--port", String.valueOf(this.port),
 				"--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", DIRECTORY.toString()));
 		// A replica stores the snapshot of its master, which no other server may load.
-		command.addAll(List.of("--dbfilename", this.snapshot));
+		command.addAll(List.of("--dbfilename", this.snapshot, "--appendfilename", this.snapshot + ".aof"));
 		command.addAll(this.arguments);
 		command.addAll(List.of("--masteruser", ADMINISTRATOR, "--masterauth", ADMINISTRATOR, "--user", ADMINISTRATOR,
 				"on", ">" + ADMINISTRATOR, "~*", "&*", "+@all", "--user", "default"));

@@ -114,7 +114,7 @@ public final class TcpProxy implements AutoCloseable {
 
 	/** Answer a command with an error, by forwarding a script that returns it. */
 	public void reject(String command, String error) {
-		Pattern request = Pattern.compile("\\*\\d+\r\n\\$\\d+\r\n" + command + "\r\n(\\$\\d+\r\n.*\r\n)*");
+		Pattern request = Pattern.compile("\\*\\d+\r\n\\$\\d+\r\n" + command + "\r\n(\\$\\d+\r\n[^\r]*\r\n)*");
 		this.requests = (text) -> request.matcher(text)
 			.replaceAll("EVAL \"return {err = ARGV[1]}\" 0 \"" + error + "\"\r\n");
 	}

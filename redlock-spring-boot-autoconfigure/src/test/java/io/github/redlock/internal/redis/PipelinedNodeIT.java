@@ -193,7 +193,8 @@ class PipelinedNodeIT {
 		this.server.kill();
 		assertThat(vote).succeedsWithin(TIMEOUT).isInstanceOf(Vote.Failed.class);
 		this.server.start();
-		assertThat(Votes.ask(node, LockCommand.ACQUIRE, request("a"))).succeedsWithin(TIMEOUT)
+		// The restarted server grants no new lock yet.
+		assertThat(Votes.ask(node, LockCommand.REPAIR, request("a"))).succeedsWithin(TIMEOUT)
 			.isEqualTo(Vote.Granted.INSTANCE);
 	}
 

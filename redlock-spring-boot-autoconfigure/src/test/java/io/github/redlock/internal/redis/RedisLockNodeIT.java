@@ -148,7 +148,9 @@ class RedisLockNodeIT extends AbstractRedisLockNodeIT {
 		assertThat(broken).isInstanceOf(Vote.Failed.class);
 		assertThat(((Vote.Failed) broken).reason()).isEqualTo(FailureReason.UNREACHABLE);
 		own.start();
-		assertThat(await(Votes.ask(node, LockCommand.ACQUIRE, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
+		assertThat(await(Votes.ask(node, LockCommand.ACQUIRE, request("v1", "a")))).isInstanceOfSatisfying(
+				Vote.Failed.class, (vote) -> assertThat(vote.reason()).isEqualTo(FailureReason.RESTARTED));
+		assertThat(await(Votes.ask(node, LockCommand.REPAIR, request("v1", "a")))).isInstanceOf(Vote.Granted.class);
 		ownNodes.close();
 		own.close();
 	}

@@ -311,7 +311,9 @@ class ReplicatedNodeIT {
 		this.master.kill();
 		replica.promote();
 		this.master.start();
-		assertUnreplicated(ask(node, LockCommand.ACQUIRE, "a"));
+		assertThat(ask(node, LockCommand.ACQUIRE, "a")).isInstanceOf(Vote.Failed.class);
+		// The pause after the restart does not cover a repair, which needs the replica.
+		assertUnreplicated(ask(node, LockCommand.REPAIR, "a"));
 	}
 
 	@Test

@@ -203,8 +203,9 @@ class RotatedCredentialsIT {
 	void usesChangedAddressAndServerCertificate(boolean encrypted) throws Exception {
 		KeyStore before = tls().certificateFor("ip:127.0.0.1");
 		KeyStore after = tls().newCertificateFor("ip:127.0.0.1");
-		RedisServer first = this.opened.add(encrypted ? tls().start(before) : new RedisServer());
-		RedisServer second = this.opened.add(encrypted ? tls().start(after) : new RedisServer());
+		String[] aof = RedisServer.aofArguments(this.directory);
+		RedisServer first = this.opened.add(encrypted ? tls().start(before, aof) : new RedisServer(aof));
+		RedisServer second = this.opened.add(encrypted ? tls().start(after, aof) : new RedisServer(aof));
 		setConnectionDetails(first, null, null, encrypted ? trustBundle(before) : null);
 		this.runner.run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);

@@ -16,8 +16,10 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.support.AutoCloseExtension;
+import io.github.redlock.support.RedisReplica;
 import io.github.redlock.support.RedisSentinel;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.SentinelProcess;
@@ -57,7 +59,11 @@ class SentinelNodeIT {
 	@ValueSource(strings = { "jedis", "lettuce" })
 	void leavesWritableMasterAlthoughFirstSentinelStillNamesIt(String driver) {
 		RedisServer former = this.opened.add(new RedisServer());
-		RedisServer next = this.opened.add(new RedisServer());
+		RedisReplica promoted = this.opened.add(new RedisReplica(former));
+		promoted.promote();
+		RedisServer next = promoted.server();
+		Jedis administrator = this.opened.add(former.connect());
+		await().until(() -> administrator.info("replication").contains("connected_slaves:0"));
 		List<SentinelProcess> sentinels = sentinels(former, former, former);
 		runner(driver, ports(sentinels)).run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
@@ -163,7 +169,9 @@ class SentinelNodeIT {
 			sentinel.first().kill();
 			assertThatExceptionOfType(NoQuorumException.class).isThrownBy(() -> redlock.acquire("during"));
 			sentinel.first().start();
-			await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> redlock.acquire("after").release());
+			await().atMost(Duration.ofSeconds(30))
+				.untilAsserted(
+						() -> assertThat(redlock.status().nodes().get(0).reason()).contains(FailureReason.RESTARTED));
 			await().untilAsserted(() -> {
 				assertThat(administrator.clientList().lines()).filteredOn((client) -> client.contains("name=redlock"))
 					.hasSize(1);

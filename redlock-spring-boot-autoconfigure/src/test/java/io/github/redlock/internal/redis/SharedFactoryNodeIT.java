@@ -239,11 +239,15 @@ class SharedFactoryNodeIT {
 	}
 
 	@Test
-	void followsDelegatingFactoryToItsNextServer() {
+	void followsDelegatingFactoryToItsNextServer(@TempDir Path data) {
+		String[] aof = RedisServer.aofArguments(data);
+		RedisServer nextServer = this.opened.add(new RedisServer(aof));
 		JedisCustomizers.assumeRedisClient();
 		JedisConnectionFactory first = new JedisConnectionFactory(
-				new RedisStandaloneConfiguration(HOST, this.opened.add(new RedisServer()).port()));
-		JedisConnectionFactory next = new JedisConnectionFactory(withUser(plaintext()));
+				new RedisStandaloneConfiguration(HOST, this.opened.add(new RedisServer(aof)).port()));
+		addUser(nextServer);
+		JedisConnectionFactory next = new JedisConnectionFactory(
+				withUser(new RedisStandaloneConfiguration(HOST, nextServer.port())));
 		Stream.of(first, next).forEach(JedisConnectionFactory::afterPropertiesSet);
 		this.opened.add(next::destroy);
 		Redlock redlock = this.opened.add(Redlock.builder().node("shared", new JedisConnectionFactory() {
@@ -256,7 +260,7 @@ class SharedFactoryNodeIT {
 		}).build());
 		redlock.acquire("a", WAITING).close();
 		first.destroy();
-		assertLocksOn(this.server, this.server.port(), 0, redlock);
+		assertLocksOn(nextServer, nextServer.port(), 0, redlock);
 	}
 
 	@Test

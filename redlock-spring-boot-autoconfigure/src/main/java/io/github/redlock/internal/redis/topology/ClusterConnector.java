@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -55,8 +57,8 @@ public final class ClusterConnector {
 	/** The node IDs in the latest topology that had any. */
 	private volatile Set<String> knownIds = Set.of();
 
-	/** The node IDs of the masters in the latest topology. */
-	private volatile Map<Address, String> masterIds = Map.of();
+	/** The latest known node ID at each address. */
+	private final Map<Address, String> nodeIds = new ConcurrentHashMap<>();
 
 	public ClusterConnector(NodeConnector connector) {
 		this.connector = connector;
@@ -66,9 +68,9 @@ public final class ClusterConnector {
 		return this.connector.node();
 	}
 
-	/** Return the node ID of a master in the latest topology, if it has one. */
-	public Optional<String> idOf(Address master) {
-		return Optional.ofNullable(this.masterIds.get(master));
+	/** Return the node ID of the server at an address, if it is known. */
+	public Optional<String> idOf(Address address) {
+		return Optional.ofNullable(this.nodeIds.get(address));
 	}
 
 	/**
@@ -134,10 +136,16 @@ public final class ClusterConnector {
 	 * Return the IDs of the servers, each of which has the form {@code [host, port, ID]}.
 	 */
 	private static Set<String> idsOf(List<?> ranges) {
-		return ranges.stream()
-			.flatMap((range) -> ((List<?>) range).stream().skip(2))
-			.flatMap((server) -> readId((List<?>) server).stream())
-			.collect(Collectors.toSet());
+		return servers(ranges).flatMap((server) -> readId(server).stream()).collect(Collectors.toSet());
+	}
+
+	private static void forEachId(List<?> ranges, Address source, BiConsumer<Address, String> action) {
+		servers(ranges)
+			.forEach((server) -> readId(server).ifPresent((id) -> action.accept(addressOf(server, source), id)));
+	}
+
+	private static Stream<List<?>> servers(List<?> ranges) {
+		return ranges.stream().flatMap((range) -> ((List<?>) range).stream().skip(2)).map((server) -> (List<?>) server);
 	}
 
 	private static Optional<String> readId(List<?> server) {
@@ -171,19 +179,16 @@ public final class ClusterConnector {
 		}
 		Map<Address, BitSet> masters = new HashMap<>();
 		Map<Address, String> found = new HashMap<>();
-		Map<Address, String> foundIds = new HashMap<>();
 		for (Object each : ranges) {
 			List<?> range = (List<?>) each;
-			List<?> master = (List<?>) range.get(2);
-			Address address = addressOf(master, source);
-			readId(master).ifPresent((id) -> foundIds.put(address, id));
-			masters.computeIfAbsent(address, (key) -> new BitSet()).set(number(range.get(0)), number(range.get(1)) + 1);
+			masters.computeIfAbsent(addressOf((List<?>) range.get(2), source), (master) -> new BitSet())
+				.set(number(range.get(0)), number(range.get(1)) + 1);
 			for (Object server : range.subList(2, range.size())) {
 				found.put(addressOf((List<?>) server, source), hostNameOf((List<?>) server));
 			}
 		}
 		this.members = found;
-		this.masterIds = foundIds;
+		forEachId(ranges, source, this.nodeIds::put);
 		Set<String> ids = idsOf(ranges);
 		if (!ids.isEmpty()) {
 			this.knownIds = ids;
@@ -223,6 +228,8 @@ public final class ClusterConnector {
 			if (!isSameCluster(ranges, shard)) {
 				throw otherCluster(address);
 			}
+			// A redirect can name a server before the topology does.
+			forEachId(ranges, address, this.nodeIds::putIfAbsent);
 			// A server without slots can still join another cluster.
 			boolean withoutSlots = ranges.isEmpty();
 			shard.watchWith(() -> withoutSlots);
