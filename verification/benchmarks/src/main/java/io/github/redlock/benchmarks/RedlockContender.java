@@ -116,8 +116,8 @@ final class RedlockContender implements Contender {
 	}
 
 	private static RedisLockNodes noNodes(String keyPrefix, int count) {
-		return new RedisLockNodes(keyPrefix, new ServerPolicy(null, Duration.ofSeconds(30), false), Duration.ofSeconds(1),
-				CommandTimeout.of(null, count).readTimeout(), Duration.ofSeconds(1));
+		return new RedisLockNodes(keyPrefix, new ServerPolicy(null, Duration.ofSeconds(30), false),
+				Duration.ofSeconds(1), CommandTimeout.of(null, count).readTimeout(), Duration.ofSeconds(1));
 	}
 
 	DefaultRedlock redlock() {
