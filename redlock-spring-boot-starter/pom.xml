@@ -73,9 +73,7 @@
 										<include>io.github.redlock:redlock-spring-boot-autoconfigure</include>
 										<include>io.micrometer:micrometer-commons</include>
 										<include>io.micrometer:micrometer-observation</include>
-										<include>jakarta.activation:jakarta.activation-api</include>
 										<include>jakarta.annotation:jakarta.annotation-api</include>
-										<include>jakarta.xml.bind:jakarta.xml.bind-api</include>
 										<include>org.apache.logging.log4j:log4j-api</include>
 										<include>org.apache.logging.log4j:log4j-to-slf4j</include>
 										<include>org.jspecify:jspecify</include>
@@ -85,16 +83,11 @@
 										<include>org.springframework.boot:spring-boot-autoconfigure</include>
 										<include>org.springframework.boot:spring-boot-starter</include>
 										<include>org.springframework.boot:spring-boot-starter-logging</include>
-										<include>org.springframework.data:spring-data-commons</include>
-										<include>org.springframework.data:spring-data-keyvalue</include>
-										<include>org.springframework.data:spring-data-redis</include>
 										<include>org.springframework:spring-aop</include>
 										<include>org.springframework:spring-beans</include>
 										<include>org.springframework:spring-context</include>
-										<include>org.springframework:spring-context-support</include>
 										<include>org.springframework:spring-core</include>
 										<include>org.springframework:spring-expression</include>
-										<include>org.springframework:spring-oxm</include>
 										<include>org.springframework:spring-tx</include>
 										<include>org.yaml:snakeyaml</include>
 										<include>redis.clients.authentication:redis-authx-core</include>

@@ -2,7 +2,7 @@
 # Builds the starter once and tests the same jars with different Spring Boot, Java and Redis versions. The results are
 # printed as a table and saved to target/table.md. Each row runs one suite on real servers:
 #
-#   bare         the application in this directory, with only the starter
+#   bare         the application in this directory, with only the starter, and so without Spring Data Redis
 #   full         the same application with Spring MVC, Actuator, Reactor, Lettuce and its own Redis connection
 #   nodes        the precompiled Redis node tests of the main build
 #   production   an application with Security, JPA, Redis caches and sessions, Prometheus, tracing and a filter that locks

@@ -9,14 +9,10 @@ import java.net.URI;
 import java.util.Map;
 import java.util.TreeMap;
 
-import feign.QueryMapEncoder;
-
 import org.springframework.boot.ApplicationRunner;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.openfeign.EnableFeignClients;
 import org.springframework.cloud.openfeign.FeignClient;
 import org.springframework.cloud.openfeign.SpringQueryMap;
-import org.springframework.cloud.openfeign.support.SpringFieldQueryMapEncoder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -35,22 +31,10 @@ public class FeignProbe {
 	ApplicationRunner search(Orders orders, Environment environment) {
 		return (arguments) -> {
 			URI server = URI.create("http://127.0.0.1:" + environment.getProperty("local.server.port"));
-			// On Spring Boot 4, a plain FieldQueryMapEncoder would fail for these headers.
 			HttpHeaders headers = new HttpHeaders();
 			headers.add("Tenant", "acme");
 			System.out.println("server received " + orders.search(server, new Filter("ann", 10), headers));
 		};
-	}
-
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnProperty("field-encoder")
-	static class FieldEncoder {
-
-		@Bean
-		QueryMapEncoder queryMapEncoder() {
-			return new SpringFieldQueryMapEncoder();
-		}
-
 	}
 
 	record Filter(String customer, int limit) {

@@ -171,13 +171,12 @@
 				</dependency>
 			</dependencies>
 		</profile>
-		<!-- The addition to feign that Spring Boot 4 needs together with the starter. -->
 		<profile>
-			<id>data-module</id>
+			<id>lettuce-alone</id>
 			<dependencies>
 				<dependency>
-					<groupId>org.springframework.boot</groupId>
-					<artifactId>spring-boot-data-commons</artifactId>
+					<groupId>io.lettuce</groupId>
+					<artifactId>lettuce-core</artifactId>
 				</dependency>
 			</dependencies>
 		</profile>

@@ -4,7 +4,7 @@
 # not list. ../run.sh calls this script after installing the starter.
 #
 # The suite "side-effects-feign" compares a web application with a Feign client, including the parameters that its server
-# receives. The suite "displaced-jedis" instead checks the application whose Jedis comes from another module.
+# receives. The suite "displaced-jedis" instead checks the applications that would silently lose their Redis connection.
 #
 # Usage: run.sh <side-effects | side-effects-feign | displaced-jedis> <Spring Boot version> <Maven command>...
 set -euo pipefail
@@ -54,36 +54,13 @@ expect_refusal() {
 	fi
 }
 
-# expect_parameters <profiles> <parameters> <meaning of a difference> [argument]...
-expect_parameters() {
-	if ! facts "$1" "${@:4}" || ! grep -qxF "server received $2" "$out/$1.txt"; then
-		echo "$boot $1: the server did not receive $2. $3 See $out/$1.txt"
-		failed=1
-	fi
-}
-
-# Checks that each documented fix is still needed, and that together they restore the application.
+# OpenFeign would drop the parameters of a record if the starter brought Spring Data.
 check_feign() {
-	local added=starter parameters='{customer=ann, limit=10}'
-	local web=(--spring.main.sources=com.example.FeignProbe --server.address=127.0.0.1 --server.port=0)
-	cp "$here/FeignProbe.java" "$out"
-	sources+=("$out/FeignProbe.java")
-	if [[ $boot == 3.* ]]; then
-		maven+=(-Dspring-cloud.version=2025.0.0)
-		sed -i 's/org.springframework.cloud.openfeign.support/feign.querymap/; s/SpringField/Field/' "$out/FeignProbe.java"
-	else
-		expect_refusal feign,starter 'spring-boot-data-commons.*FieldQueryMapEncoder' "${web[@]}"
-		if grep -q '^server received' "$out/feign,starter.txt"; then
-			echo "OpenFeign no longer needs spring-boot-data-commons. Update the documents and FeignEncoderFailureAnalyzer."
-		fi
-		added+=,data-module
-	fi
-	expect_parameters feign "$parameters" 'This application has no starter, so the probe is broken.' "${web[@]}"
-	expect_parameters "feign,$added" '{}' \
-		'If it received the parameters, OpenFeign no longer needs a FieldQueryMapEncoder, so update the documents.' "${web[@]}"
-	compare feign "$added" "${web[@]}" --field-encoder=true
-	if ! grep -qxF "server received $parameters" "$out/feign,$added.txt"; then
-		echo "$boot feign,$added: the documented bean did not restore the parameters. See $out/feign,$added.txt"
+	sources+=("$here/FeignProbe.java")
+	[[ $boot != 3.* ]] || maven+=(-Dspring-cloud.version=2025.0.0)
+	compare feign starter --spring.main.sources=com.example.FeignProbe --server.address=127.0.0.1 --server.port=0
+	if ! grep -qxF 'server received {customer=ann, limit=10}' "$out/feign,starter.txt"; then
+		echo "$boot feign,starter: the server did not receive the parameters. See $out/feign,starter.txt"
 		failed=1
 	fi
 }
@@ -113,12 +90,12 @@ elif [[ $suite == displaced-jedis ]]; then
 	expect_refusal indirect-jedis,starter 'Caches would not be stored in Redis' $address
 	expect_refusal indirect-jedis,sessions,starter 'Sessions would not be stored in Redis' $address
 	compare indirect-jedis starter,own-jedis $address
+	[[ $boot != 3.* ]] || expect_refusal lettuce-alone,starter 'That needs Spring Data Redis' $address
 else
 	for application in lettuce lettuce-pool caffeine dbcp2 jpa data-jdbc kafka; do
 		[[ $application != kafka || $boot == 3.* ]] || application=kafka-4
 		compare "$application" starter
 	done
-	compare dbcp2 starter --spring.data.redis.repositories.enabled=false
 	check_shiro
 fi
 exit $failed

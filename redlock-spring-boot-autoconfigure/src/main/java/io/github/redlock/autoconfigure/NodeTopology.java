@@ -8,14 +8,10 @@ package io.github.redlock.autoconfigure;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Sentinel;
+import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.internal.redis.driver.NodeConnection;
-
-import org.springframework.data.redis.connection.RedisClusterConfiguration;
-import org.springframework.data.redis.connection.RedisConfiguration;
-import org.springframework.data.redis.connection.RedisConfiguration.WithPassword;
-import org.springframework.data.redis.connection.RedisPassword;
-import org.springframework.data.redis.connection.RedisSentinelConfiguration;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import io.github.redlock.internal.redis.driver.Servers;
+import io.github.redlock.internal.redis.driver.Servers.Credentials;
 
 /**
  * Converts the connection details of a node to a {@link NodeConnection}.
@@ -30,29 +26,19 @@ final class NodeTopology {
 				node.waitForReplicas());
 	}
 
-	private static RedisConfiguration servers(Node node) {
+	private static Servers servers(Node node) {
+		Credentials credentials = Credentials.of(node.username(), node.password());
 		if (node.topology() instanceof Sentinel sentinel) {
-			RedisSentinelConfiguration configuration = new RedisSentinelConfiguration().master(sentinel.master());
-			sentinel.nodes().forEach((address) -> configuration.sentinel(address.host(), address.port()));
-			configuration.setSentinelUsername(sentinel.username());
-			configuration.setSentinelPassword(RedisPassword.of(sentinel.password()));
-			configuration.setDatabase(node.database());
-			return withCredentials(configuration, node);
+			return new Servers.Sentinel(sentinel.master(),
+					sentinel.nodes().stream().map((each) -> new Address(each.host(), each.port())).distinct().toList(),
+					Credentials.of(sentinel.username(), sentinel.password()), node.database(), credentials);
 		}
 		if (node.topology() instanceof Cluster cluster) {
-			RedisClusterConfiguration configuration = new RedisClusterConfiguration();
-			cluster.nodes().forEach((address) -> configuration.clusterNode(address.host(), address.port()));
-			return withCredentials(configuration, node);
+			return new Servers.Cluster(
+					cluster.nodes().stream().map((each) -> new Address(each.host(), each.port())).distinct().toList(),
+					credentials);
 		}
-		RedisStandaloneConfiguration configuration = new RedisStandaloneConfiguration(node.host(), node.port());
-		configuration.setDatabase(node.database());
-		return withCredentials(configuration, node);
-	}
-
-	private static <T extends WithPassword> T withCredentials(T configuration, Node node) {
-		configuration.setUsername(node.username());
-		configuration.setPassword(RedisPassword.of(node.password()));
-		return configuration;
+		return new Servers.Standalone(new Address(node.host(), node.port()), node.database(), credentials);
 	}
 
 }

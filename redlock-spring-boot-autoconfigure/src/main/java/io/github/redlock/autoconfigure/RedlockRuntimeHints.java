@@ -24,7 +24,6 @@ import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.TypeReference;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
-import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.scheduling.config.Task;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -42,22 +41,19 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 	 * the guard of reactive transactions.
 	 */
 	private static final List<String> DETECTED_CLASSES = List.of(NodeDriver.JEDIS, NodeDriver.JEDIS_6,
-			"io.lettuce.core.RedisClient", "org.apache.commons.pool2.ObjectPool", DisplacedJedisCheck.REDIS_SESSIONS,
+			"io.lettuce.core.RedisClient", "org.apache.commons.pool2.ObjectPool", LostConnectionCheck.REDIS_SESSIONS,
 			"reactor.core.publisher.Flux", "kotlinx.coroutines.reactor.MonoKt", "org.hibernate.Session",
 			"org.springframework.orm.jpa.EntityManagerHolder", "org.springframework.orm.jpa.JpaTransactionManager",
 			"org.postgresql.PGConnection",
 			"org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection",
-			"org.springframework.integration.support.locks.DistributedLock", RedisConnectionFactory.class.getName(),
-			RedlockBoot3HealthAutoConfiguration.CONNECTION_DETAILS, FeignEncoderFailureAnalyzer.PAGEABLE,
-			"org.mybatis.spring.SqlSessionHolder");
+			"org.springframework.integration.support.locks.DistributedLock", NodeDriver.SPRING_DATA,
+			LostConnectionCheck.BOOT_3_REDIS, "org.mybatis.spring.SqlSessionHolder");
 
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		hints.resources().registerPattern("io/github/redlock/internal/redis/script/*.lua");
 		hints.resources().registerPattern("io/github/redlock/jdbc/*.sql");
-		for (List<String> names : List.of(DETECTED_CLASSES, JedisFactoryBackOff.CAUSES,
-				JedisFactoryBackOff.JSON_LIBRARIES, FeignEncoderFailureAnalyzer.WEB_PROPERTIES,
-				Routing.DETECTED_CLASSES, FencingTables.SEATA)) {
+		for (List<String> names : List.of(DETECTED_CLASSES, Routing.DETECTED_CLASSES, FencingTables.SEATA)) {
 			names.forEach((name) -> hints.reflection().registerTypeIfPresent(classLoader, name));
 		}
 		registerProperties(hints.reflection());

@@ -37,8 +37,11 @@ final class SharedConnectionLifecycle implements Lifecycle, Phased {
 		this.context = context;
 	}
 
-	/** Run an action before the given factory ends the connection of the locks. */
-	void beforeStopOf(RedisConnectionFactory factory, Runnable drain) {
+	/**
+	 * Run an action before the given factory ends the connection of the locks. No
+	 * signature of a bean may name a type of Spring Data Redis, which can be absent.
+	 */
+	void beforeStopOf(Object factory, Runnable drain) {
 		// With Jedis, Sentinel or a cluster, the locks have connections of their own,
 		// which outlive the factory. The factory of a parent context does not stop.
 		if (factory instanceof LettuceConnectionFactory lettuce && !lettuce.isRedisSentinelAware()

@@ -5,17 +5,21 @@
 
 package io.github.redlock.autoconfigure;
 
+import java.lang.reflect.AnnotatedElement;
 import java.util.List;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.core.OverridingClassLoader;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 /**
@@ -27,7 +31,7 @@ class MissingLibrariesTests {
 
 	private static final List<String> OPTIONAL = List.of("io.lettuce.", "io.micrometer.", "kotlin.", "reactor.",
 			"org.springframework.boot.actuate.", "org.springframework.boot.health.",
-			"org.springframework.boot.micrometer.", "org.springframework.web.");
+			"org.springframework.boot.micrometer.", "org.springframework.data.", "org.springframework.web.");
 
 	static List<String> configurations() {
 		return ImportCandidates.load(AutoConfiguration.class, MissingLibrariesTests.class.getClassLoader())
@@ -48,10 +52,20 @@ class MissingLibrariesTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "redis.clients.", "io.lettuce." })
+	@ValueSource(strings = { "redis.clients.", "io.lettuce.", "org.springframework.data." })
 	void factoryBeanCanBeIntrospectedWithOnlyOneDriver(String missing) {
 		assertThatCode(() -> new WithoutOptionalLibraries(List.of(missing)).loadClass(RedlockFactory.class.getName())
 			.getDeclaredMethods()).doesNotThrowAnyException();
+	}
+
+	/** An auto-configuration that backs off would let annotated methods run unlocked. */
+	@ParameterizedTest
+	@ValueSource(classes = { RedlockAutoConfiguration.class, RedlockAutoConfiguration.PrimaryRedlockConfiguration.class,
+			DistributedLockAutoConfiguration.class })
+	void noMissingClassSwitchesAdviceOff(Class<?> configuration) {
+		assertThat(Stream.<AnnotatedElement>concat(Stream.of(configuration),
+				Stream.of(configuration.getDeclaredMethods())))
+			.noneMatch((element) -> element.isAnnotationPresent(ConditionalOnClass.class));
 	}
 
 	/**

@@ -281,7 +281,7 @@ class NodeConfigurationTests {
 		assertRejected(
 				this.runner.withClassLoader(new FilteredClassLoader("io.lettuce"))
 					.withPropertyValues("redlock.nodes[0].host=a", "redlock.client-type=LETTUCE"),
-				"Lettuce is not on the classpath", "io.lettuce:lettuce-core");
+				"Lettuce is not on the classpath", "spring-boot-starter-data-redis");
 	}
 
 	@Test

@@ -164,7 +164,6 @@ class RedlockAutoConfigurationTests {
 	void failureAnalyzersAreRegistered() {
 		assertThat(SpringFactoriesLoader.forDefaultResourceLocation()
 			.load(FailureAnalyzer.class, SpringFactoriesLoader.FailureHandler.logging(LogFactory.getLog(getClass()))))
-			.hasAtLeastOneElementOfType(FeignEncoderFailureAnalyzer.class)
 			.hasAtLeastOneElementOfType(RedlockConfigurationFailureAnalyzer.class);
 	}
 
@@ -260,11 +259,14 @@ class RedlockAutoConfigurationTests {
 			});
 	}
 
-	@Test
-	void backsOffWithoutSpringDataRedis() {
-		this.runner.withPropertyValues(THREE_NODES)
+	@ParameterizedTest
+	@ValueSource(strings = { "redlock.nodes=", "redlock.client-type=lettuce" })
+	void namesStarterIfSpringDataRedisIsNeeded(String property) {
+		this.runner.withPropertyValues("redlock.nodes=127.0.0.1:1", property)
 			.withClassLoader(new FilteredClassLoader(RedisConnectionFactory.class))
-			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(Redlock.class));
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContaining("Spring Data Redis")
+				.hasStackTraceContaining("spring-boot-starter-data-redis"));
 	}
 
 	@Test

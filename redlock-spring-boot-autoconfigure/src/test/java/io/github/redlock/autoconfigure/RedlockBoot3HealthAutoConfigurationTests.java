@@ -26,12 +26,16 @@ class RedlockBoot3HealthAutoConfigurationTests {
 
 	@Test
 	void leavesHealthBeansToStartupDuringAotProcessing() {
-		this.beans.registerBeanDefinition("redisHealthContributor", new RootBeanDefinition(Object.class));
 		TestPropertyValues.of(AbstractAotProcessor.AOT_PROCESSING + "=true")
 			.applyToSystemProperties(() -> adjustBeans(new MockEnvironment()));
-		assertThat(this.beans.getBeanDefinitionNames()).containsExactly("redisHealthContributor");
-		adjustBeans(new MockEnvironment().withProperty("management.health.redlock.enabled", "false"));
 		assertThat(this.beans.getBeanDefinitionNames()).isEmpty();
+	}
+
+	@Test
+	void leavesHealthCheckOfSpringBootAlone() {
+		this.beans.registerBeanDefinition("redisHealthContributor", new RootBeanDefinition(Object.class));
+		adjustBeans(new MockEnvironment().withProperty("management.health.redlock.enabled", "false"));
+		assertThat(this.beans.getBeanDefinitionNames()).containsExactly("redisHealthContributor");
 	}
 
 	@Test

@@ -47,15 +47,11 @@ class RedlockRuntimeHintsTests {
 			"org.springframework.session.data.redis.RedisSessionRepository", "reactor.core.publisher.Flux",
 			"kotlinx.coroutines.reactor.MonoKt", "org.hibernate.Session",
 			"org.springframework.orm.jpa.EntityManagerHolder", "org.springframework.orm.jpa.JpaTransactionManager",
-			"org.postgresql.PGConnection", "org.springframework.data.domain.Pageable",
-			"org.springframework.boot.data.autoconfigure.web.DataWebProperties",
-			"org.springframework.boot.autoconfigure.data.web.SpringDataWebProperties",
+			"org.postgresql.PGConnection",
 			"org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection",
 			"org.springframework.integration.support.locks.DistributedLock",
 			"org.springframework.data.redis.connection.RedisConnectionFactory",
-			"org.springframework.boot.autoconfigure.data.redis.RedisConnectionDetails",
-			"org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration", "org.json.JSONPointer",
-			"com.google.gson.Gson" })
+			"org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration" })
 	void registersClassThatRevealsLibrary(String name) {
 		assertThat(this.reflection.onType(TypeReference.of(name))).accepts(hints(new StubClassLoader(name)));
 	}

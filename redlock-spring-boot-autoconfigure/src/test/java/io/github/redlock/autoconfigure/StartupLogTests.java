@@ -23,12 +23,10 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.RedisSocketConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
-import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.Mockito.mock;
 
 /** Tests the message with which each node set shows where it locks. */
 class StartupLogTests {
@@ -134,11 +132,6 @@ class StartupLogTests {
 	}
 
 	@Test
-	void namesOnlyClassOfOtherFactory() {
-		assertThat(logWith(mock(RedisConnectionFactory.class, SECRET))).contains("an address that", "does not reveal");
-	}
-
-	@Test
 	void startsIfFactoryCannotAnswer() {
 		LettuceConnectionFactory factory = new LettuceConnectionFactory("127.0.0.1", 1) {
 
@@ -151,12 +144,6 @@ class StartupLogTests {
 		factory.setEarlyStartup(false);
 		factory.setAutoStartup(false);
 		assertThat(logWith(factory)).contains("does not reveal");
-	}
-
-	@Test
-	void doesNotPassOffStaticMasterAsLocalServer() {
-		assertThat(logWith(new LettuceConnectionFactory(new RedisStaticMasterReplicaConfiguration("127.0.0.1", 1))))
-			.contains("also reported for any static master/replica setup");
 	}
 
 	private String logWith(RedisConnectionFactory factory) {

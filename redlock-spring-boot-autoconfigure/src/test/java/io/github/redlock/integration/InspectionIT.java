@@ -195,9 +195,7 @@ class InspectionIT {
 		LettuceConnectionFactory factory = new LettuceConnectionFactory("127.0.0.1", server.port());
 		factory.afterPropertiesSet();
 		this.opened.<AutoCloseable>add(factory::destroy);
-		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:"));
-		nodes.add("node", factory, null);
-		Redlock redlock = this.opened.add(TestClients.builder().nodes(nodes.nodes()).assemble());
+		Redlock redlock = this.opened.add(Redlock.builder().node("node", factory).build());
 		redlock.acquire("a", WAITING);
 		assertThat(redlock.findLocks("", 10)).extracting(LockInfo::resource).containsExactly("a");
 	}

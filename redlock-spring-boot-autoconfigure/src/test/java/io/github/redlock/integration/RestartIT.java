@@ -47,7 +47,6 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
-import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
@@ -74,10 +73,10 @@ class RestartIT {
 		.with(ShortShutdown::apply);
 
 	@ParameterizedTest
-	@ValueSource(strings = { "jedis", "lettuce", "shared jedis", "shared lettuce", "routing lettuce" })
+	@ValueSource(strings = { "jedis", "lettuce", "shared jedis", "shared lettuce" })
 	void restartedServerGrantsNoKindOfLock(String connection) {
 		// Lettuce needs more than the documented permissions to route commands.
-		RedisServer server = this.opened.add(new RedisServer("--user", "router", "on", ">secret", "~*", "&*", "+@all"));
+		RedisServer server = this.opened.add(new RedisServer());
 		run(connectedTo(server, connection), (redlock) -> {
 			redlock.acquire("a").close();
 			restart(server);
@@ -266,12 +265,6 @@ class RestartIT {
 		return switch (connection) {
 			case "shared jedis" -> sharing(new JedisConnectionFactory(standalone));
 			case "shared lettuce" -> sharing(new LettuceConnectionFactory(standalone));
-			case "routing lettuce" -> {
-				var routed = new RedisStaticMasterReplicaConfiguration("127.0.0.1", server.port());
-				routed.setUsername("router");
-				routed.setPassword("secret");
-				yield sharing(new LettuceConnectionFactory(routed));
-			}
 			default -> listing(server.port()).withPropertyValues("redlock.client-type=" + connection);
 		};
 	}

@@ -26,6 +26,7 @@ import io.github.redlock.support.RedisSentinel;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.SentinelProcess;
 import io.github.redlock.support.TcpProxy;
+import io.lettuce.core.RedisClient;
 import io.lettuce.core.resource.ClientResources;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -133,9 +134,9 @@ class SharedFactoryShutdownIT {
 		TcpProxy proxy = connectThroughProxy();
 		proxy.hold();
 		refresh();
-		// An inspection has a connection of its own, which waits behind that for locks.
+		// An inspection has a connection of its own.
 		CompletableFuture.runAsync(() -> this.redlock.inspect("a"));
-		await().until(() -> countThreadsInFactory() == 2);
+		await().until(() -> countConnectingThreads() == 2);
 		assertClosesWithoutWaitingForTimeout();
 	}
 
@@ -147,7 +148,7 @@ class SharedFactoryShutdownIT {
 		this.factory.resetConnection();
 		proxy.hold();
 		this.redlock.acquireAsync("a", WAIT);
-		await().until(() -> countThreadsInFactory() == 1);
+		await().until(() -> countConnectingThreads() == 1);
 		assertClosesWithoutWaitingForTimeout();
 	}
 
@@ -157,13 +158,13 @@ class SharedFactoryShutdownIT {
 		return proxy;
 	}
 
-	private static long countThreadsInFactory() {
+	private static long countConnectingThreads() {
 		return Thread.getAllStackTraces()
 			.entrySet()
 			.stream()
 			.filter((thread) -> thread.getKey().getName().endsWith("-spring.data.redis"))
 			.filter((thread) -> Stream.of(thread.getValue())
-				.anyMatch((frame) -> frame.getClassName().equals(LettuceConnectionFactory.class.getName())))
+				.anyMatch((frame) -> frame.getClassName().equals(RedisClient.class.getName())))
 			.count();
 	}
 

@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 
+import io.github.redlock.internal.redis.ImmediateLockNode;
 import io.github.redlock.internal.redis.ScriptedRedis;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
@@ -162,11 +163,9 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 	void forceRelease(String resource, String value, Duration revokedFor) {
 		LockKeys keys = new LockKeys("");
 		this.forced.add(value);
-		Invocation
-			.withSource(new QueryCall(LockScript.INSPECT,
-					List.of(resource, keys.queueKey(resource), keys.revocationKey(resource)),
-					DigestUtils.sha1DigestAsHex(value), Long.toString(revokedFor.toMillis())))
-			.execute(this.redis);
+		ImmediateLockNode.run(Invocation.withSource(new QueryCall(LockScript.INSPECT,
+				List.of(resource, keys.queueKey(resource), keys.revocationKey(resource)),
+				DigestUtils.sha1DigestAsHex(value), Long.toString(revokedFor.toMillis()))), this.redis);
 	}
 
 	void failFor(RuntimeException error, long nanos) {

@@ -73,11 +73,9 @@ class OptionalIntegrationTests {
 
 	@BeforeEach
 	void start() {
-		if (!isSpringBoot3()) {
-			// Disable Spring Boot's Redis health indicator, because the application's
-			// own Redis connection does not point to a running server.
-			this.shops.with("management.health.redis.enabled=false");
-		}
+		// Disable Spring Boot's Redis health indicator, because the application's own
+		// Redis connection does not point to a running server.
+		this.shops.with("management.health.redis.enabled=false");
 		// Since Spring Boot 4.2, the timer for active observations must be enabled.
 		this.shops.with("management.metrics.observations.include-active-long-task-timer=true");
 		this.context = this.shops.onServers(Driver.DEFAULT).start(Desk.class);
@@ -148,14 +146,6 @@ class OptionalIntegrationTests {
 		HttpResponse<String> health = get("/actuator/health/redlock");
 		assertThat(health.statusCode()).isEqualTo(503);
 		assertThat(health.body()).contains("billing", "\"availableNodes\":3", "\"availableNodes\":0");
-	}
-
-	@Test
-	void springBoot3RegistersRedisHealthOnlyWhenConnectionIsConfigured() throws Exception {
-		assumeTrue(isSpringBoot3());
-		assertThat(get("/actuator/health/redis").statusCode()).isEqualTo(404);
-		this.context = this.shops.with("spring.data.redis.port=1").start(Desk.class);
-		assertThat(get("/actuator/health/redis").statusCode()).isEqualTo(503);
 	}
 
 	@Test

@@ -41,7 +41,7 @@ public final class ConfiguredNodes {
 
 	private final List<Dedicated> dedicated = new ArrayList<>();
 
-	private final List<Map.Entry<String, RedisConnectionFactory>> factories = new ArrayList<>();
+	private final List<Map.Entry<String, SharedFactory>> factories = new ArrayList<>();
 
 	private final Supplier<NodeDriver> drivers;
 
@@ -70,7 +70,7 @@ public final class ConfiguredNodes {
 	}
 
 	public void add(String name, RedisConnectionFactory factory) {
-		this.factories.add(Map.entry(name, factory));
+		this.factories.add(Map.entry(name, new SharedFactory(factory)));
 	}
 
 	public int size() {
@@ -87,8 +87,8 @@ public final class ConfiguredNodes {
 	 */
 	public List<String> locations() {
 		return Stream
-			.concat(this.dedicated.stream().map((node) -> NodeLocation.of(node.initial())),
-					this.factories.stream().map((node) -> NodeLocation.of(node.getValue())))
+			.concat(this.dedicated.stream().map((node) -> NodeLocation.of(node.initial().servers())),
+					this.factories.stream().map((node) -> node.getValue().location()))
 			.sorted()
 			.toList();
 	}

@@ -26,8 +26,10 @@ interface Dispatcher {
 	/** See {@link LockNode#isDelayed()}. */
 	boolean isDelayed();
 
-	/** Return whether the node is known to be a Redis Cluster. */
-	boolean isCluster();
+	/** Return whether the node is a Redis Cluster. */
+	default boolean isCluster() {
+		return false;
+	}
 
 	/** Describe the problems that the node's availability does not show. */
 	List<String> warnings();

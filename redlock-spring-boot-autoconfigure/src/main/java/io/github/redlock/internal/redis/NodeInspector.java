@@ -101,10 +101,7 @@ final class NodeInspector implements Inspectable {
 	@Override
 	public CompletableFuture<Page> scan(String prefix) {
 		String pattern = this.keys.lockKey(prefix).replaceAll("[*?\\[\\]\\\\]", "\\\\$0") + "*";
-		// Send an arbitrary request first to open the connection, because only an open
-		// connection reveals whether the node is a cluster.
-		return inspect(LockKeys.PROBE).thenCompose((connected) -> findShards())
-			.thenCompose((shards) -> scan(pattern, shards, "0"));
+		return findShards().thenCompose((shards) -> scan(pattern, shards, "0"));
 	}
 
 	/**

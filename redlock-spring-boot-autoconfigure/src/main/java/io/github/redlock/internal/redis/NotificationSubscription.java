@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 import org.springframework.core.NestedExceptionUtils;
-import org.springframework.data.redis.RedisConnectionFailureException;
-import org.springframework.data.redis.connection.Message;
+import org.springframework.dao.DataAccessResourceFailureException;
 
 /**
  * Receives the notifications for one client from one node through the driver's pub/sub
@@ -120,7 +119,7 @@ final class NotificationSubscription implements Cancellable {
 					throw this.failure;
 				}
 				if (this.missedHeartbeats.incrementAndGet() > MAX_MISSED_HEARTBEATS) {
-					throw new RedisConnectionFailureException("The subscription does not respond");
+					throw new DataAccessResourceFailureException("The subscription does not respond");
 				}
 				// Subscribe again as a heartbeat. The server confirms every SUBSCRIBE
 				// command, and the confirmation shows that the connection is alive.
@@ -129,7 +128,7 @@ final class NotificationSubscription implements Cancellable {
 		}
 
 		@Override
-		public void onChannelSubscribed(byte[] channel, long count) {
+		public void onSubscribed() {
 			// Notify the listener when the server first confirms the subscription. Notify
 			// it again if a confirmation arrives that no heartbeat has requested, because
 			// that means that the driver has reconnected.
@@ -141,9 +140,8 @@ final class NotificationSubscription implements Cancellable {
 		}
 
 		@Override
-		public void onMessage(Message message, byte @Nullable [] pattern) {
-			ScriptLockNode.deliver(new String(message.getBody(), StandardCharsets.UTF_8),
-					NotificationSubscription.this.listener);
+		public void onMessage(byte[] body) {
+			ScriptLockNode.deliver(new String(body, StandardCharsets.UTF_8), NotificationSubscription.this.listener);
 		}
 
 		@Override

@@ -69,8 +69,6 @@ final class Pipeline {
 
 	private Target target = Target.SINGLE_REQUESTS;
 
-	private boolean repeatingDriver;
-
 	/**
 	 * Whether the current connection has written a receipt. A {@code WAIT} command covers
 	 * the releases of earlier connections only after a write, and a release that is sent
@@ -105,14 +103,9 @@ final class Pipeline {
 				&& this.callsInFlight < MAX_IN_FLIGHT;
 	}
 
-	/**
-	 * Prepare for a new connection.
-	 * @param repeatingDriver whether the driver can repeat an invocation without
-	 * reporting it
-	 */
-	void connected(Target target, boolean repeatingDriver) {
+	/** Prepare for a new connection. */
+	void connected(Target target) {
 		this.target = target;
-		this.repeatingDriver = repeatingDriver;
 		this.receiptWritten = false;
 		this.loaded.clear();
 	}
@@ -155,8 +148,8 @@ final class Pipeline {
 			}
 		}
 		for (Invocation each : batch) {
-			each.withSource = this.loaded.add(each.script) || this.target == Target.ANY_SERVER;
-			each.withReceipt = this.repeatingDriver || !this.receiptWritten;
+			each.withSource = this.loaded.add(each.script);
+			each.withReceipt = !this.receiptWritten;
 		}
 		this.inFlight.addAll(batch);
 		return batch;
@@ -304,10 +297,7 @@ final class Pipeline {
 		MERGED_REQUESTS,
 
 		/** A server that needs a separate invocation for each request. */
-		SINGLE_REQUESTS,
-
-		/** A cluster in which the driver selects a server for each invocation. */
-		ANY_SERVER
+		SINGLE_REQUESTS
 
 	}
 

@@ -38,8 +38,6 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	private final Supplier<DriverConnection> subscriptions;
 
-	private final ConnectionAttempts attempts = new ConnectionAttempts();
-
 	private final AtomicInteger deniedSubscriptions = new AtomicInteger();
 
 	private final AtomicInteger generation = new AtomicInteger();
@@ -82,14 +80,13 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 		else {
 			SentinelConnector sentinel = new SentinelConnector(connector);
 			boolean direct = settings.topology() == Topology.DIRECT;
-			Supplier<DriverConnection> scripts = direct ? this.attempts.abortable(connector::openForScripts)
-					: sentinel::openForScripts;
+			Supplier<DriverConnection> scripts = direct ? connector::openForScripts : sentinel::openForScripts;
 			RestartPause restarts = new RestartPause(name, check.policy().pause(false), clock);
 			this.pause = restarts::current;
-			this.dispatcher = new ServerConnections(name, replicas.apply(name), (required) -> ServerSession.open(name,
-					scripts, check, keys.probeKey(), settings.topology(), required, restarts), clock, onProgress::run);
-			this.subscriptions = direct ? this.attempts.abortable(connector::openForSubscription)
-					: sentinel::openForSubscription;
+			this.dispatcher = new ServerConnections(name, replicas.apply(name),
+					(required) -> ServerSession.open(name, scripts, check, settings.topology(), required, restarts),
+					clock, onProgress::run);
+			this.subscriptions = direct ? connector::openForSubscription : sentinel::openForSubscription;
 		}
 		this.inspector = new NodeInspector(this, this.dispatcher, this.maxDelay.plus(connector.readTimeout()));
 		this.check = check;
@@ -177,11 +174,6 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 	@Override
 	public Inspectable inspector() {
 		return this.inspector;
-	}
-
-	@Override
-	public void stopConnecting() {
-		this.attempts.abort();
 	}
 
 	void closeConnection() {

@@ -19,28 +19,17 @@ import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.core.concurrent.DaemonThreads;
 import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
-import io.github.redlock.internal.redis.driver.DriverConnection;
-import io.github.redlock.internal.redis.driver.FactorySource;
-import io.github.redlock.internal.redis.driver.FactorySource.Unwrapper;
-import io.github.redlock.internal.redis.driver.Purpose;
 import io.github.redlock.internal.redis.driver.Topology;
-import io.github.redlock.internal.redis.jedis.JedisFactorySource;
-import io.github.redlock.internal.redis.lettuce.LettuceFactorySource;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.topology.NodeConnector;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.data.redis.connection.RedisConnection;
-import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
-import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
-
 /**
  * The Redis nodes of one client. The connection factories of these nodes are deliberately
  * not beans, because Spring Boot configures the application's own Redis connection only
- * if there is no {@link RedisConnectionFactory} bean.
+ * if there is no {@code RedisConnectionFactory} bean.
  */
 public final class RedisLockNodes implements AutoCloseable {
 
@@ -90,38 +79,14 @@ public final class RedisLockNodes implements AutoCloseable {
 	}
 
 	/**
-	 * Add a node that uses an existing connection factory. The caller remains responsible
-	 * for destroying the factory. For Sentinel and Redis Cluster, the node opens
-	 * dedicated connections with the factory's settings.
+	 * Add a node that uses the settings of an application's connection factory. The
+	 * caller remains responsible for destroying the factory.
 	 * @param name the unique node name
-	 * @param connectionFactory a started factory for any driver and topology
 	 * @param waitForReplicas see {@link NodeSettings#waitForReplicas()}
 	 */
-	public void add(String name, RedisConnectionFactory connectionFactory, @Nullable Integer waitForReplicas) {
-		ConnectionSource source = sourceOf(connectionFactory);
-		add(new NodeConnector(name, () -> source, this.connectTimeout, this.readTimeout),
-				new NodeSettings(name, name, Topology.of(source), waitForReplicas), this.check);
-	}
-
-	private static ConnectionSource sourceOf(RedisConnectionFactory factory) {
-		Unwrapper unwrapper = RedisLockNodes::unwrapAnyDriver;
-		if (factory instanceof LettuceConnectionFactory lettuce) {
-			return LettuceFactorySource.shared(lettuce, unwrapper);
-		}
-		if (factory instanceof JedisConnectionFactory jedis) {
-			return JedisFactorySource.shared(jedis, unwrapper);
-		}
-		return new OpaqueFactorySource(factory, unwrapper);
-	}
-
-	/**
-	 * Detect the driver for each connection, because a wrapper or a subclass of a factory
-	 * can return the connections of any driver.
-	 */
-	private static Optional<DriverConnection> unwrapAnyDriver(FactorySource<?> source, RedisConnection connection,
-			String node, Purpose purpose, Duration readTimeout) {
-		return LettuceFactorySource.unwrap(source, connection, node, purpose, readTimeout)
-			.or(() -> JedisFactorySource.unwrap(source, connection, node, purpose, readTimeout));
+	void add(String name, SharedFactory factory, @Nullable Integer waitForReplicas) {
+		add(new NodeConnector(name, factory, this.connectTimeout, this.readTimeout),
+				new NodeSettings(name, name, Topology.of(factory.get()), waitForReplicas), this.check);
 	}
 
 	/**

@@ -90,13 +90,8 @@ final class RestartPause {
 		}
 	}
 
-	/** Return whether a restart of the given server would cause a pause. */
-	boolean appliesTo(ServerInfo server) {
-		return !this.length.isZero() && server.losesWritesInRestart();
-	}
-
 	/** Return whether a lock from before the server's start can still be valid. */
-	boolean isYoung(ServerInfo server) {
+	private boolean isYoung(ServerInfo server) {
 		return remainingFor(server).compareTo(Duration.ZERO) > 0;
 	}
 

@@ -21,9 +21,8 @@ import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.QueryCall;
 import io.github.redlock.internal.redis.script.ScriptCall;
+import io.github.redlock.internal.redis.script.Slots;
 import io.github.redlock.internal.redis.script.VoteCall;
-
-import org.springframework.data.redis.connection.ClusterSlotHashUtil;
 
 /**
  * Base class for nodes that implement the lock commands with Lua scripts. Subclasses
@@ -78,7 +77,7 @@ public abstract class ScriptLockNode implements LockNode {
 	 * See {@link io.github.redlock.internal.core.node.MembershipStore#fences}.
 	 */
 	public int fences() {
-		return ClusterSlotHashUtil.SLOT_COUNT;
+		return Slots.COUNT;
 	}
 
 	/**

@@ -62,7 +62,7 @@ record ServerCheck(ServerPolicy policy, ServerIdentities identities, boolean sta
 	 * Check that the server is not already in use as another node and has not restarted
 	 * recently.
 	 */
-	Vote.@Nullable Failed checkIdentity(String node, ServerInfo info) {
+	private Vote.@Nullable Failed checkIdentity(String node, ServerInfo info) {
 		Throwable duplicate = info.get("run_id").map((runId) -> this.identities.check(node, runId)).orElse(null);
 		if (duplicate != null) {
 			return new Vote.Failed(FailureReason.UNHEALTHY, duplicate);

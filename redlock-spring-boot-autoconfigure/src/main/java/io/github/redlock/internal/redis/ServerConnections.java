@@ -75,11 +75,6 @@ final class ServerConnections implements Dispatcher {
 	}
 
 	@Override
-	public boolean isCluster() {
-		return both().anyMatch(ServerDispatcher::isCluster);
-	}
-
-	@Override
 	public List<String> warnings() {
 		return this.locks.warnings();
 	}

@@ -257,7 +257,7 @@ final class ServerDispatcher implements Dispatcher {
 			ServerSession opened = this.opener.get();
 			this.session = opened;
 			this.connectedAt = this.clock.getAsLong();
-			update(() -> this.pipeline.connected(opened.target, opened.repeatsCommands()));
+			update(() -> this.pipeline.connected(opened.target));
 			this.listener.onProgress();
 			// At the thread limit, the dispatcher thread sends one batch at a time.
 			DaemonThreads.tryStart("redlock-writer-" + this.node, () -> sendAhead(opened));
@@ -474,12 +474,6 @@ final class ServerDispatcher implements Dispatcher {
 	@Override
 	public boolean isDelayed() {
 		return this.connecting || this.waits.get() > 0;
-	}
-
-	@Override
-	public boolean isCluster() {
-		ServerSession open = this.session;
-		return open != null && open.target == Pipeline.Target.ANY_SERVER;
 	}
 
 	@Override

@@ -25,8 +25,7 @@ import io.github.redlock.internal.redis.script.QueryCall;
 import io.github.redlock.internal.redis.script.ServerInfo;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.data.redis.RedisConnectionFailureException;
-import org.springframework.data.redis.RedisSystemException;
+import org.springframework.dao.TransientDataAccessResourceException;
 
 /**
  * A connection to a server, together with the result of the {@link ServerCheck}. One
@@ -36,28 +35,11 @@ final class ServerSession {
 
 	final Pipeline.Target target;
 
-	private final String node;
-
 	private final DriverConnection connection;
-
-	private final ServerCheck check;
-
-	private final String probeKey;
-
-	private final ServerInfo server;
 
 	private final RestartPause pause;
 
 	private final ReplicaRequirement replicas;
-
-	/**
-	 * Whether every batch must check that the server is not in its restart quarantine.
-	 * Some drivers can reconnect to a restarted server without reporting an error.
-	 */
-	private final boolean checksEveryBatch;
-
-	/** Whether every batch must look for a restart that needs a {@link RestartPause}. */
-	private final boolean looksForRestart;
 
 	private volatile Vote.@Nullable Failed rejection;
 
@@ -69,42 +51,30 @@ final class ServerSession {
 
 	private volatile boolean firstBatch = true;
 
-	private ServerSession(String node, DriverConnection connection, ServerCheck check, String probeKey,
-			Topology topology, ReplicaRequirement replicas, RestartPause pause) {
+	private ServerSession(String node, DriverConnection connection, ServerCheck check, Topology topology,
+			ReplicaRequirement replicas, RestartPause pause) {
 		this.pause = pause;
-		this.node = node;
 		this.connection = connection;
-		this.check = check;
-		this.probeKey = probeKey;
 		this.replicas = replicas;
-		boolean cluster = topology == Topology.CLUSTER || connection.isCluster();
-		this.revealsSentinels = topology == Topology.DIRECT && !cluster;
+		this.revealsSentinels = topology == Topology.DIRECT;
 		long askedAt = replicas.now();
-		ServerInfo info = parseInfo(connection.routesCommands()
-				? connection.send(List.of(info("default")), null).get().get(0) : connection.info());
-		this.server = info;
-		this.rejection = check.check(node, info, cluster);
-		// If the driver selects the shards, the report describes only one of them.
-		if (!connection.isCluster()) {
-			pause.connected(info);
-		}
+		ServerInfo info = parseInfo(connection.info());
+		this.rejection = check.check(node, info, topology == Topology.CLUSTER);
+		pause.connected(info);
 		replicas.connected(info, askedAt);
-		this.looksForRestart = !cluster && connection.hidesReconnects() && info.isStandalone() && pause.appliesTo(info);
-		this.checksEveryBatch = !cluster && !check.quarantine().isZero() && connection.reconnectsSilently();
-		this.target = connection.isCluster() ? Pipeline.Target.ANY_SERVER
-				: info.isStandalone() ? Pipeline.Target.MERGED_REQUESTS : Pipeline.Target.SINGLE_REQUESTS;
+		this.target = info.isStandalone() ? Pipeline.Target.MERGED_REQUESTS : Pipeline.Target.SINGLE_REQUESTS;
 	}
 
 	/**
 	 * Open a connection and check its server.
 	 * @param topology how the address of the server was found
 	 */
-	static ServerSession open(String node, Supplier<DriverConnection> opener, ServerCheck check, String probeKey,
-			Topology topology, ReplicaRequirement replicas, RestartPause pause) {
+	static ServerSession open(String node, Supplier<DriverConnection> opener, ServerCheck check, Topology topology,
+			ReplicaRequirement replicas, RestartPause pause) {
 		DriverConnection connection = null;
 		try {
 			connection = opener.get();
-			return new ServerSession(node, connection, check, probeKey, topology, replicas, pause);
+			return new ServerSession(node, connection, check, topology, replicas, pause);
 		}
 		catch (RuntimeException | Error ex) {
 			if (connection != null) {
@@ -151,11 +121,6 @@ final class ServerSession {
 		return this.connection.isStale() || this.replicas.needsNewConnection();
 	}
 
-	/** See {@link DriverConnection#repeatsCommands()}. */
-	boolean repeatsCommands() {
-		return this.connection.repeatsCommands();
-	}
-
 	boolean canSendAhead() {
 		return this.rejection == null && this.connection.canSendAhead();
 	}
@@ -175,7 +140,6 @@ final class ServerSession {
 			List<Invocation> all = new ArrayList<>(batch);
 			queries.forEach((query) -> all.add(query.invocation));
 			Supplier<List<?>> sent = this.connection.send(all, wait);
-			Runnable confirmation = (wait != null && this.connection.routesCommands()) ? confirm(wait) : null;
 			return () -> {
 				List<?> replies = sent.get();
 				Iterator<?> answers = replies.listIterator(batch.size());
@@ -183,9 +147,6 @@ final class ServerSession {
 				if (wait != null) {
 					this.workedBefore = !this.replicas.isFailing();
 					checkReplicas(wait, answers.next());
-				}
-				if (confirmation != null && !isUnreplicated()) {
-					confirmation.run();
 				}
 				return replies.subList(0, batch.size());
 			};
@@ -200,13 +161,6 @@ final class ServerSession {
 	/** Return the queries about the server that are due with the next batch. */
 	private List<Query> queries() {
 		List<Query> queries = new ArrayList<>();
-		if (this.checksEveryBatch) {
-			queries.add(new Query(info("server"),
-					(reply) -> reject(this.check.checkIdentity(this.node, parseInfo(reply)))));
-		}
-		if (this.looksForRestart) {
-			queries.add(new Query(info("server"), this::failIfRestarted));
-		}
 		boolean countsReplicas = this.replicas.claimRefresh();
 		if (countsReplicas) {
 			long askedAt = this.replicas.now();
@@ -222,18 +176,6 @@ final class ServerSession {
 		return queries;
 	}
 
-	/** Discard the votes of a new server, which the next connection then examines. */
-	private void failIfRestarted(@Nullable Object reply) {
-		ServerInfo current = parseInfo(reply);
-		if (current.get("run_id").isPresent() && !current.isSameProcess(this.server) && this.pause.isYoung(current)) {
-			throw switchedServer();
-		}
-	}
-
-	private static RuntimeException switchedServer() {
-		return new RedisConnectionFailureException("The driver has switched to another server");
-	}
-
 	private void checkSentinels(@Nullable Object reply) {
 		if (reply instanceof List<?> fields && fields.size() == 2 && fields.get(1) instanceof Long sentinels) {
 			if (sentinels > 0) {
@@ -245,27 +187,9 @@ final class ServerSession {
 		}
 	}
 
-	/**
-	 * Write and wait a second time. A driver that hides its sockets may have repeated the
-	 * first {@code WAIT} on a new socket, where it covers no writes, or on another
-	 * server.
-	 * @return the task that reads and evaluates the replies
-	 */
-	private Runnable confirm(Wait wait) {
-		Invocation write = Invocation.withSource(new QueryCall(LockScript.PROBE, List.of(this.probeKey)));
-		Supplier<List<?>> sent = this.connection.send(List.of(info("server"), write), wait);
-		return () -> {
-			List<?> replies = sent.get();
-			if (!parseInfo(replies.get(0)).isSameProcess(this.server)) {
-				throw switchedServer();
-			}
-			checkReplicas(wait, replies.get(2));
-		};
-	}
-
 	private void checkReplicas(Wait wait, @Nullable Object reply) {
 		if (reply instanceof Throwable error && NodeErrors.endsConnection(error)) {
-			throw new RedisSystemException("WAIT failed", error);
+			throw new TransientDataAccessResourceException("WAIT failed", error);
 		}
 		reject(this.replicas.check(wait, reply));
 	}
@@ -276,10 +200,6 @@ final class ServerSession {
 		}
 	}
 
-	private Invocation info(String section) {
-		return Invocation.withSource(new QueryCall(LockScript.INFO, List.of(this.probeKey), section));
-	}
-
 	/**
 	 * Parse the reply to the {@code INFO} command. If the server denies the command or
 	 * does not support it, the result has no fields. Any other known error is thrown as a
@@ -287,7 +207,7 @@ final class ServerSession {
 	 */
 	private static ServerInfo parseInfo(@Nullable Object reply) {
 		if (reply instanceof Throwable error && (NodeErrors.endsConnection(error) || NodeErrors.isTemporary(error))) {
-			throw new RedisSystemException("INFO failed", error);
+			throw new TransientDataAccessResourceException("INFO failed", error);
 		}
 		return ServerInfo.parse(String.join("\n", QueryCall.texts(reply)));
 	}

@@ -129,11 +129,12 @@ class ApplicationPoolNodeIT {
 			wrapper,           RESP3
 			sentinel,          RESP2
 			sentinel,          RESP3
+			sentinel wrapper,  RESP3
 			""")
 	void renewedTokenDoesNotReachEndedSubscription(String kind, RedisProtocol protocol) {
 		AuthXManager tokens = startTokenManager(Duration.ofHours(1), new AtomicInteger());
 		JedisConnectionFactory factory = jedisFactory(kind, (config) -> config.authXManager(tokens).protocol(protocol));
-		Cancellable subscription = subscribe(kind.equals("wrapper") ? wrap(factory) : factory);
+		Cancellable subscription = subscribe(kind.endsWith("wrapper") ? wrap(factory) : factory);
 		tokens.authenticateConnections(token(Duration.ofHours(1)));
 		assertReceivesNotification();
 		end(subscription);
@@ -221,7 +222,7 @@ class ApplicationPoolNodeIT {
 			"lettuce wrapper, error", "lettuce wrapper, timeout" })
 	void connectionOfScriptsReturnsWithoutUnreadReplies(String kind, String outcome) {
 		RedisConnectionFactory factory = factory(kind);
-		this.nodes.add("shared", factory, null);
+		this.nodes.add("shared", new SharedFactory(factory), null);
 		LockNode node = this.nodes.nodes().get(0);
 		LockRequest request = new LockRequest(List.of("order"), "value", Duration.ofMinutes(1), LockRequest.NO_TOKEN);
 		assertThat(Votes.ask(node, LockCommand.ACQUIRE, request).join()).isInstanceOf(Vote.Granted.class);
@@ -238,20 +239,6 @@ class ApplicationPoolNodeIT {
 		assertReadsOwnValues(factory);
 	}
 
-	/** The client of such a factory lends its sockets only to Jedis's own subscriber. */
-	@Test
-	void waiterPollsWithWrappedSentinelFactory() {
-		JedisCustomizers.assumeRedisClient();
-		AuthXManager tokens = startTokenManager(Duration.ofHours(1), new AtomicInteger());
-		RedisConnectionFactory factory = wrap(
-				jedisFactory("sentinel", (config) -> config.authXManager(tokens).resp3()));
-		Cancellable subscription = beginSubscription(factory);
-		awaitFailure();
-		end(subscription);
-		tokens.authenticateConnections(token(Duration.ofHours(1)));
-		assertReadsOwnValues(factory);
-	}
-
 	private Cancellable subscribe(RedisConnectionFactory factory) {
 		assertReadsOwnValues(factory);
 		Cancellable subscription = beginSubscription(factory);
@@ -260,7 +247,7 @@ class ApplicationPoolNodeIT {
 	}
 
 	private Cancellable beginSubscription(RedisConnectionFactory factory) {
-		this.nodes.add("shared", factory, null);
+		this.nodes.add("shared", new SharedFactory(factory), null);
 		return ((NotificationSource) this.nodes.nodes().get(0)).subscribe("client", new NotificationSource.Listener() {
 
 			@Override
@@ -342,7 +329,7 @@ class ApplicationPoolNodeIT {
 				customizer.customize(config);
 				yield new JedisConnectionFactory(address, JedisCustomizers.client(this.network.port(), config.build()));
 			}
-			case "sentinel" -> new JedisConnectionFactory(startSentinel(), pooled);
+			case "sentinel", "sentinel wrapper" -> new JedisConnectionFactory(startSentinel(), pooled);
 			default -> new JedisConnectionFactory(address, pooled);
 		};
 		factory.afterPropertiesSet();

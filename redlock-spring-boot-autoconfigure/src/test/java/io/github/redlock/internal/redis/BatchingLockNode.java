@@ -36,7 +36,7 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 
 	protected BatchingLockNode(String name, String keyPrefix) {
 		super(name, new LockKeys(keyPrefix));
-		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, false);
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS);
 	}
 
 	/** Return the index of the given resource's fencing counter. */
@@ -114,7 +114,7 @@ public abstract class BatchingLockNode extends ScriptLockNode {
 		else {
 			this.pipeline.failAll(NodeErrors.unreachable(error), outcomes);
 		}
-		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, false);
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS);
 		outcomes.forEach(Pipeline.Outcome::deliver);
 		sendNext();
 	}

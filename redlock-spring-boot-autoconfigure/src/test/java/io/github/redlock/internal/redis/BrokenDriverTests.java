@@ -11,16 +11,15 @@ import java.util.stream.Stream;
 import io.github.redlock.LockOptions;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
+import io.lettuce.core.AbstractRedisClient;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.data.redis.RedisConnectionFailureException;
-import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.mockito.BDDMockito.given;
-import static org.mockito.Mockito.mock;
 
 /** Tests that a driver with missing classes or methods is not reported as an outage. */
 class BrokenDriverTests {
@@ -35,8 +34,17 @@ class BrokenDriverTests {
 	@ParameterizedTest
 	@MethodSource("errors")
 	void callsNameDriverInsteadOfServers(Throwable error) {
-		RedisConnectionFactory factory = mock(RedisConnectionFactory.class);
-		given(factory.getConnection()).willThrow(error);
+		LettuceConnectionFactory factory = new LettuceConnectionFactory() {
+
+			@Override
+			public AbstractRedisClient getRequiredNativeClient() {
+				if (error instanceof Error linkage) {
+					throw linkage;
+				}
+				throw (RuntimeException) error;
+			}
+
+		};
 		try (Redlock redlock = Redlock.builder().node("node", factory).build()) {
 			assertNamesDriver(catchThrowable(() -> redlock.inspect("a")));
 			assertNamesDriver(catchThrowable(() -> redlock.tryAcquire("a")));

@@ -88,7 +88,7 @@ class DriverNodeIT {
 				: new RedisStandaloneConfiguration("127.0.0.1", server.port()));
 		this.opened.add(((DisposableBean) factory)::destroy);
 		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:"));
-		nodes.add("driver", factory, null);
+		nodes.add("driver", new SharedFactory(factory), null);
 		return nodes.nodes().get(0);
 	}
 
@@ -201,7 +201,7 @@ class DriverNodeIT {
 		this.opened.add(((DisposableBean) factory)::destroy);
 		Duration twoSeconds = Duration.ofSeconds(2);
 		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:", twoSeconds));
-		nodes.add("driver", factory, null);
+		nodes.add("driver", new SharedFactory(factory), null);
 		LockNode node = nodes.nodes().get(0);
 		await().until(() -> Votes.ask(node, LockCommand.PROBE, LockRequest.NOTHING).join() instanceof Vote.Granted);
 		restarted.kill();

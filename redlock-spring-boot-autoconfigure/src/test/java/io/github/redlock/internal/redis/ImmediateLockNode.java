@@ -5,10 +5,15 @@
 
 package io.github.redlock.internal.redis;
 
+import java.util.List;
+
 import io.github.redlock.internal.core.node.NotificationSource;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.ScriptCall;
+
+import org.springframework.data.redis.connection.ReturnType;
 
 /** A node that runs scripts synchronously on a {@link ScriptedRedis}. */
 public class ImmediateLockNode extends ScriptLockNode {
@@ -25,11 +30,22 @@ public class ImmediateLockNode extends ScriptLockNode {
 	/** Run an invocation and return its reply, or the exception if it fails. */
 	static Object execute(Invocation invocation, ScriptedRedis server) {
 		try {
-			return invocation.execute(server);
+			return run(invocation, server);
 		}
 		catch (RuntimeException ex) {
 			return ex;
 		}
+	}
+
+	/** Run an invocation and return its reply. */
+	public static Object run(Invocation invocation, ScriptedRedis server) {
+		LockScript script = invocation.script;
+		ReturnType type = script.returnsInteger() ? ReturnType.INTEGER : ReturnType.MULTI;
+		List<String> all = invocation.keys();
+		int keys = all.size();
+		all.addAll(invocation.arguments());
+		return invocation.withSource ? server.eval(LockKeys.bytes(script.text()), type, keys, LockKeys.bytes(all))
+				: server.evalSha(script.sha(), type, keys, LockKeys.bytes(all));
 	}
 
 	public static String fenceKey(String resource) {

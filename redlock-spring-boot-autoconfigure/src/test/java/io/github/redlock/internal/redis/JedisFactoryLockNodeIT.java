@@ -21,7 +21,7 @@ class JedisFactoryLockNodeIT extends AbstractRedisLockNodeIT {
 		this.factory = new JedisConnectionFactory(new RedisStandaloneConfiguration("127.0.0.1", port));
 		this.factory.afterPropertiesSet();
 		this.factory.start();
-		nodes.add("factory", this.factory, null);
+		nodes.add("factory", new SharedFactory(this.factory), null);
 	}
 
 	@Override

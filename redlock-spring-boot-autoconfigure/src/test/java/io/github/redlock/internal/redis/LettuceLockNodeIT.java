@@ -23,7 +23,7 @@ class LettuceLockNodeIT extends AbstractRedisLockNodeIT {
 		this.factory = new LettuceConnectionFactory("127.0.0.1", port);
 		this.factory.afterPropertiesSet();
 		this.factory.start();
-		nodes.add("lettuce", this.factory, null);
+		nodes.add("lettuce", new SharedFactory(this.factory), null);
 	}
 
 	@Override

@@ -45,7 +45,7 @@ class NotificationSubscriptionTests {
 	private void assertSubscribesAfter(Throwable failure) {
 		DriverConnection connection = mock(DriverConnection.class);
 		willThrow(failure).willAnswer((call) -> {
-			call.<DriverConnection.Listener>getArgument(1).onChannelSubscribed(new byte[0], 1);
+			call.<DriverConnection.Listener>getArgument(1).onSubscribed();
 			return null;
 		}).given(connection).listen(any(), any());
 		NotificationSource.Listener listener = mock(NotificationSource.Listener.class);

@@ -47,7 +47,7 @@ class PipelineTests {
 
 	@BeforeEach
 	void connect() {
-		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, false);
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS);
 	}
 
 	@Test
@@ -107,7 +107,7 @@ class PipelineTests {
 
 	@Test
 	void receiptGivesRepeatedReleaseTheResultOfFirstExecution() {
-		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, true);
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS);
 		add(LockCommand.ACQUIRE, "held");
 		answer(nextBatch());
 		add(LockCommand.RELEASE, "lost");
@@ -126,7 +126,7 @@ class PipelineTests {
 
 	@Test
 	void receiptKeepsRepeatedExtensionOfReaderFromBeingDenied() {
-		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, true);
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS);
 		LockRequest reader = request("a").downgraded();
 		for (LockCommand command : List.of(LockCommand.ACQUIRE, LockCommand.EXTEND, LockCommand.RELEASE)) {
 			this.pipeline.add(new VoteCall(new LockKeys(""), new LockMessage(command, reader), this.votes::add));
@@ -145,7 +145,7 @@ class PipelineTests {
 
 	@Test
 	void receiptRevealsLossIfFirstReleaseNeverArrived() {
-		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, true);
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS);
 		add(LockCommand.ACQUIRE, "a");
 		answer(nextBatch());
 		this.server.delete("a");
@@ -170,7 +170,7 @@ class PipelineTests {
 
 	@Test
 	void persistedReceiptConfirmsReleaseAfterRestart() {
-		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS, true);
+		this.pipeline.connected(Pipeline.Target.MERGED_REQUESTS);
 		add(LockCommand.ACQUIRE, "a");
 		answer(nextBatch());
 		add(LockCommand.RELEASE, "a");

@@ -25,7 +25,6 @@ import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.TcpProxy;
 import io.github.redlock.support.Votes;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -34,7 +33,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.Jedis;
 
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
@@ -44,9 +42,6 @@ import org.springframework.data.redis.connection.lettuce.LettucePoolingClientCon
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.AdditionalAnswers.delegatesTo;
-import static org.mockito.BDDMockito.given;
-import static org.mockito.Mockito.mock;
 
 /** Tests for merged, overlapping and repeated batches with each kind of connection. */
 @Timeout(120)
@@ -81,7 +76,7 @@ class PipelinedNodeIT {
 	private LockNode connect(Driver driver) {
 		RedisConnectionFactory factory = start(driver);
 		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:"));
-		nodes.add("node", factory, null);
+		nodes.add("node", new SharedFactory(factory), null);
 		LockNode node = nodes.nodes().get(0);
 		assertThat(Votes.ask(node, LockCommand.RELEASE, request("unused")).join()).isEqualTo(Vote.Missing.INSTANCE);
 		return node;
@@ -127,30 +122,11 @@ class PipelinedNodeIT {
 	}
 
 	@Test
-	@Tag("long")
-	void releaseSucceedsAlthoughUnknownDriverRepeatsIt() {
-		RedisConnectionFactory lettuce = start(Driver.LETTUCE);
-		RedisConnectionFactory unknown = mock();
-		given(unknown.getConnection())
-			.willAnswer((call) -> mock(RedisConnection.class, delegatesTo(lettuce.getConnection())));
-		Redlock redlock = this.opened.add(Redlock.builder().node("node", unknown).build());
-		redlock.acquire("first").close();
-		LockHandle lock = redlock.acquire("a");
-		this.proxy.swallowReplies();
-		CompletableFuture<Boolean> release = lock.releaseAsync();
-		await().until(() -> !this.administrator.exists("redlock:a"));
-		this.proxy.cut();
-		assertThat(release.join()).isTrue();
-	}
-
-	@Test
 	void shortReadTimeoutOfApplicationDoesNotEndRequestDuringStall() {
 		RedisServer server = this.opened.add(new RedisServer());
 		JedisConnectionFactory factory = new JedisConnectionFactory(
 				new RedisStandaloneConfiguration("127.0.0.1", server.port()),
-				JedisClientConfiguration.builder().readTimeout(Duration.ofMillis(300)).usePooling().build()) {
-			// The library borrows the sockets of a subclass.
-		};
+				JedisClientConfiguration.builder().readTimeout(Duration.ofMillis(300)).usePooling().build());
 		factory.afterPropertiesSet();
 		this.opened.add(factory::destroy);
 		Redlock redlock = this.opened.add(Redlock.builder().node("node", factory).build());

@@ -47,9 +47,8 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
-import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
-import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettucePoolingClientConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -78,7 +77,7 @@ class ReplicatedNodeIT {
 		// Many of these tests wait for the replica timeout, so it is half of the default.
 		RedisLockNodes nodes = this.opened.add(new RedisLockNodes("redlock:", TestConnections.DEFAULT_POLICY,
 				Duration.ofSeconds(1), CommandTimeout.of(null, 1).readTimeout(), Duration.ofMillis(500)));
-		nodes.add("node", this.factory, waitForReplicas);
+		nodes.add("node", new SharedFactory(this.factory), waitForReplicas);
 		return nodes.nodes().get(0);
 	}
 
@@ -133,12 +132,9 @@ class ReplicatedNodeIT {
 	@Test
 	void countsTheReplicasOfTheMasterIfTheApplicationReadsFromReplicas() {
 		RedisReplica replica = replica();
-		this.master.permit("+role");
-		replica.server().permit("+role");
-		var servers = new RedisStaticMasterReplicaConfiguration("127.0.0.1", this.master.port());
-		servers.addNode("127.0.0.1", replica.server().port());
+		var servers = new RedisStandaloneConfiguration("127.0.0.1", this.master.port());
 		LettuceConnectionFactory routing = new LettuceConnectionFactory(servers,
-				LettuceClientConfiguration.builder().readFrom(ReadFrom.REPLICA).build());
+				LettucePoolingClientConfiguration.builder().readFrom(ReadFrom.REPLICA).build());
 		routing.afterPropertiesSet();
 		LockNode node = connect(routing, null);
 		assertThat(ask(node, LockCommand.ACQUIRE, "a")).isEqualTo(Vote.Granted.INSTANCE);

@@ -27,7 +27,6 @@ import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.core.node.VoteCallback;
 import io.github.redlock.internal.redis.driver.DriverConnection;
-import io.github.redlock.internal.redis.driver.SpringDataConnection;
 import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.replica.ReplicaRequirement;
@@ -40,13 +39,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.mockito.Mockito;
-
-import org.springframework.data.redis.connection.RedisConnection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.Mockito.mock;
 
 /** Tests for the threads of {@link ServerDispatcher}, with a scripted connection. */
 @Timeout(60)
@@ -74,8 +69,8 @@ class ServerDispatcherTests {
 		RestartPause pause = new RestartPause("node", Duration.ofSeconds(30), this.clock::get);
 		return new ServerDispatcher("node", replicas,
 				() -> ServerSession.open("node", this::open,
-						new ServerCheck(TestConnections.DEFAULT_POLICY, new ServerIdentities(), false), "probe",
-						Topology.DIRECT, replicas, pause),
+						new ServerCheck(TestConnections.DEFAULT_POLICY, new ServerIdentities(), false), Topology.DIRECT,
+						replicas, pause),
 				this.clock::get, () -> {
 				});
 	}
@@ -367,8 +362,7 @@ class ServerDispatcherTests {
 	}
 
 	private DriverConnection open() {
-		return new SpringDataConnection(mock(RedisConnection.class, Mockito.RETURNS_MOCKS),
-				this.closedConnections::incrementAndGet) {
+		return new StubConnection(this.closedConnections::incrementAndGet) {
 
 			@Override
 			public boolean canSendAhead() {

@@ -31,7 +31,7 @@ class ServerSessionTests {
 		ServerCheck check = new ServerCheck(TestConnections.DEFAULT_POLICY, new ServerIdentities(), false);
 		ReplicaRequirement replicas = new ReplicaRequirement("node", 0, Duration.ZERO, () -> 0, () -> {
 		});
-		assertThatThrownBy(() -> ServerSession.open("node", () -> connection, check, "probe", Topology.DIRECT, replicas,
+		assertThatThrownBy(() -> ServerSession.open("node", () -> connection, check, Topology.DIRECT, replicas,
 				new RestartPause("node", Duration.ZERO, () -> 0)))
 			.hasRootCauseInstanceOf(TimeoutException.class);
 		verify(connection).close();

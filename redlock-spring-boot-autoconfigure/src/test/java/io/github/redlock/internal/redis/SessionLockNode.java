@@ -5,7 +5,6 @@
 
 package io.github.redlock.internal.redis;
 
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.function.Supplier;
 
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.core.concurrent.TimeSource;
-import io.github.redlock.internal.redis.driver.SpringDataConnection;
 import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.replica.ReplicaRequirement;
@@ -26,8 +24,7 @@ import io.github.redlock.internal.redis.script.QueryCall;
 import io.github.redlock.internal.redis.script.ScriptCall;
 
 import org.springframework.dao.DataAccessException;
-import org.springframework.data.redis.RedisConnectionFailureException;
-import org.springframework.data.redis.connection.RedisConnection;
+import org.springframework.dao.DataAccessResourceFailureException;
 
 /**
  * A node that takes the steps of {@link ServerDispatcher} in virtual time, with one batch
@@ -108,7 +105,7 @@ public final class SessionLockNode extends ScriptLockNode {
 				connect();
 			}
 		}
-		catch (RedisConnectionFailureException ex) {
+		catch (DataAccessResourceFailureException ex) {
 			recover(ex);
 			return;
 		}
@@ -126,9 +123,9 @@ public final class SessionLockNode extends ScriptLockNode {
 	private void connect() {
 		disconnect();
 		this.connection = this.opener.get();
-		this.session = ServerSession.open("node", () -> this.connection, this.check, "probe", this.topology,
-				this.replicas, this.pause);
-		this.pipeline.connected(Pipeline.Target.SINGLE_REQUESTS, false);
+		this.session = ServerSession.open("node", () -> this.connection, this.check, this.topology, this.replicas,
+				this.pause);
+		this.pipeline.connected(Pipeline.Target.SINGLE_REQUESTS);
 		this.onProgress.run();
 	}
 
@@ -211,17 +208,9 @@ public final class SessionLockNode extends ScriptLockNode {
 	}
 
 	/** A simulated connection, which reports when the replies to a batch have arrived. */
-	public abstract static class Connection extends SpringDataConnection {
-
-		private static final RedisConnection UNUSED = (RedisConnection) Proxy.newProxyInstance(
-				Connection.class.getClassLoader(), new Class<?>[] { RedisConnection.class },
-				(proxy, method, args) -> null);
+	public abstract static class Connection extends StubConnection {
 
 		private Runnable onReplies;
-
-		protected Connection() {
-			super(UNUSED, UNUSED::close);
-		}
 
 		/** Let the node read the replies, if it is still waiting for them. */
 		protected final void repliesArrived() {

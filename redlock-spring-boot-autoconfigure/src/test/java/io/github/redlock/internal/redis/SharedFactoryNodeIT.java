@@ -20,6 +20,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.internal.redis.PipelinedNodeIT.Driver;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.RedisCluster;
@@ -41,12 +42,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.args.ClientType;
 import redis.clients.jedis.params.ClientKillParams;
 
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.target.HotSwappableTargetSource;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
@@ -218,24 +223,21 @@ class SharedFactoryNodeIT {
 		});
 	}
 
-	@Test
-	void waitsForReplicasIfSubclassReturnsConnectionsOfOtherDriver() {
-		JedisConnectionFactory jedis = new JedisConnectionFactory(plaintext());
-		jedis.afterPropertiesSet();
-		this.opened.add(jedis::destroy);
-		LettuceConnectionFactory factory = new LettuceConnectionFactory(plaintext()) {
-
-			@Override
-			public RedisConnection getConnection() {
-				return jedis.getConnection();
-			}
-
-		};
-		this.opened.add(this.server.connect()).configSet("repl-diskless-sync-delay", "0");
-		RedisServer replica = this.opened.add(new RedisServer("--replicaof", HOST, String.valueOf(this.server.port())));
-		Redlock redlock = this.opened.add(Redlock.builder().node("node", factory).waitForReplicas(1).build());
-		redlock.run("a", WAITING,
-				(lock) -> assertThat(this.opened.add(replica.connect()).get("redlock:a")).isEqualTo(lock.value()));
+	/** A refresh scope replaces its target in this way. */
+	@ParameterizedTest
+	@EnumSource
+	void followsProxyToItsNextTarget(Driver driver) throws Exception {
+		RedisConnectionFactory first = driver
+			.connect(new RedisStandaloneConfiguration(HOST, this.opened.add(new RedisServer()).port()));
+		RedisConnectionFactory next = driver.connect(withUser(plaintext()));
+		this.opened.add(((DisposableBean) next)::destroy);
+		HotSwappableTargetSource target = new HotSwappableTargetSource(first);
+		Redlock redlock = this.opened
+			.add(Redlock.builder().node("shared", ProxyFactory.getProxy(RedisConnectionFactory.class, target)).build());
+		redlock.acquire("a", WAITING).close();
+		target.swap(next);
+		((DisposableBean) first).destroy();
+		assertLocksOn(this.server, this.server.port(), 0, redlock);
 	}
 
 	@Test

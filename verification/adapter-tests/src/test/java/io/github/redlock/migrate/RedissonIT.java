@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
+import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.support.RedisServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -144,9 +145,22 @@ class RedissonIT extends AbstractMigrationIT {
 	@Test
 	void applicationBehavesTheSameAfterMigration() {
 		RedissonClient redisson = redisson();
-		try (Redlock first = onConnectionOf(redisson); Redlock second = onConnectionOf(redisson)) {
+		try (Redlock first = onSameServer(); Redlock second = onSameServer()) {
 			verify(new RedissonShop(redisson), new RedissonShop(redisson));
 			verify(new RedlockShop(first), new RedlockShop(second));
+		}
+		finally {
+			redisson.shutdown();
+		}
+	}
+
+	@Test
+	void refusesConnectionFactoryOfRedisson() {
+		RedissonClient redisson = redisson();
+		try {
+			assertThatExceptionOfType(RedlockConfigurationException.class)
+				.isThrownBy(() -> Redlock.builder().node("redisson", new RedissonConnectionFactory(redisson)))
+				.withMessageContaining("RedissonConnectionFactory");
 		}
 		finally {
 			redisson.shutdown();
@@ -178,8 +192,8 @@ class RedissonIT extends AbstractMigrationIT {
 		assertThat(entered).succeedsWithin(Duration.ofSeconds(20));
 	}
 
-	private static Redlock onConnectionOf(RedissonClient redisson) {
-		return Redlock.builder().node("redisson", new RedissonConnectionFactory(redisson)).build();
+	private static Redlock onSameServer() {
+		return Redlock.builder().node("redis://127.0.0.1:" + server.port()).build();
 	}
 
 	private static boolean exportUninterrupted(Shop shop, Runnable work) {

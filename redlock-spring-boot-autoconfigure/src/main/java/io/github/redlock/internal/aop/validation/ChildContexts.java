@@ -21,15 +21,9 @@ final class ChildContexts {
 	private ChildContexts() {
 	}
 
-	static UnproxiedBeans unproxiedBeans() {
-		return new UnproxiedBeans("is in a child context that lacks the lock auto-configuration",
-				"Add @ImportAutoConfiguration(DistributedLockAutoConfiguration.class) to the configuration of the"
-						+ " child context, or move the bean to its parent");
-	}
-
 	/** Reject the beans that exist now, and a lazy or scoped one when it is created. */
 	static void rejectUnproxiedBeans(ConfigurableListableBeanFactory child) {
-		UnproxiedBeans unproxied = unproxiedBeans();
+		UnproxiedBeans unproxied = new UnproxiedBeans();
 		child.addBeanPostProcessor(unproxied);
 		for (String name : child.getBeanDefinitionNames()) {
 			Object singleton = child.getSingleton(name);
@@ -38,7 +32,7 @@ final class ChildContexts {
 				unproxied.postProcessAfterInitialization(singleton, name);
 			}
 			else if (isInjectedPrototype(child, name) && !mayApplyAdvisorOfParent(child)) {
-				unproxied.rejectIfAnnotated(child, name);
+				UnproxiedBeans.rejectIfAnnotated(child, name);
 			}
 		}
 	}

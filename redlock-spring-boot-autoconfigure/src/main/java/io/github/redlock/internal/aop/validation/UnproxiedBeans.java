@@ -24,28 +24,13 @@ import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostP
 
 /**
  * Rejects each bean that has locked methods, but no lock advice, when it is created. It
- * serves a context that lacks the lock auto-configuration. In a child context, it must
- * follow any auto-proxy creator, which can still apply the advisor of the parent.
- * Thread-safe.
+ * serves a child context that lacks the lock auto-configuration, and must follow any
+ * auto-proxy creator, which can still apply the advisor of the parent. Thread-safe.
  */
-public final class UnproxiedBeans implements SmartInstantiationAwareBeanPostProcessor {
-
-	private final String reason;
-
-	private final String action;
+final class UnproxiedBeans implements SmartInstantiationAwareBeanPostProcessor {
 
 	/** The beans of circular references, whose proxy no later callback receives. */
 	private final Set<String> proxiedEarly = ConcurrentHashMap.newKeySet();
-
-	/**
-	 * Create a post-processor.
-	 * @param reason why a bean has no lock advice, as a predicate of that bean
-	 * @param action the fix
-	 */
-	public UnproxiedBeans(String reason, String action) {
-		this.reason = reason;
-		this.action = action;
-	}
 
 	/**
 	 * Return whether the bean is a proxy that includes the lock advisor. An opaque proxy
@@ -81,14 +66,18 @@ public final class UnproxiedBeans implements SmartInstantiationAwareBeanPostProc
 	}
 
 	/** Reject a bean that is known to get no lock advice, if it has locked methods. */
-	public void rejectIfAnnotated(ConfigurableListableBeanFactory beanFactory, String beanName) {
+	static void rejectIfAnnotated(ConfigurableListableBeanFactory beanFactory, String beanName) {
 		reject(beanName, LockedBeans.lockedTypes(beanFactory, beanName));
 	}
 
-	private void reject(String beanName, Stream<Class<?>> lockedTypes) {
+	private static void reject(String beanName, Stream<Class<?>> lockedTypes) {
 		lockedTypes.flatMap((type) -> LockAnnotations.lockedMethods(type).stream()).findFirst().ifPresent((method) -> {
 			throw new MethodDescription(method).unsupported(
-					"the bean '" + beanName + "' " + this.reason + ", so it would run without the lock", this.action);
+					"the bean '" + beanName
+							+ "' is in a child context that lacks the lock auto-configuration, so it would"
+							+ " run without the lock",
+					"Add @ImportAutoConfiguration(DistributedLockAutoConfiguration.class) to the configuration of the"
+							+ " child context, or move the bean to its parent");
 		});
 	}
 

@@ -53,14 +53,6 @@ public interface LockNode extends AutoCloseable {
 	}
 
 	/**
-	 * Abort the running attempts to connect to a single server, and make no further ones,
-	 * because the application's connection factory is about to stop. Requests on an open
-	 * connection are not affected. The default implementation does nothing.
-	 */
-	default void stopConnecting() {
-	}
-
-	/**
 	 * Fail the pending requests, close the connections and stop the threads of this node.
 	 * Calling this method again has no effect.
 	 */

@@ -7,16 +7,9 @@ package io.github.redlock.internal.redis.driver;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.Objects;
-
-import org.springframework.data.redis.connection.RedisNode;
 
 /** The address of a Sentinel, of its master, or of a server in a Redis Cluster. */
 public record Address(String host, int port) {
-
-	public static Address of(RedisNode configured) {
-		return new Address(Objects.requireNonNull(configured.getHost()), Objects.requireNonNull(configured.getPort()));
-	}
 
 	/**
 	 * Return whether another address leads to the same server. One Sentinel can know a

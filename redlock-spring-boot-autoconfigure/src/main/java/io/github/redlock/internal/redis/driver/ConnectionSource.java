@@ -9,18 +9,14 @@ import java.time.Duration;
 
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.data.redis.connection.RedisClusterConfiguration;
-import org.springframework.data.redis.connection.RedisSentinelConfiguration;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
-
 /** The driver and the settings with which connections to a node are opened. */
 public abstract class ConnectionSource {
 
 	/** Return the Sentinel settings, if this source is for such a node. */
-	public abstract @Nullable RedisSentinelConfiguration sentinels();
+	public abstract Servers.@Nullable Sentinel sentinels();
 
 	/** Return the Redis Cluster settings, if this source is for such a node. */
-	public abstract @Nullable RedisClusterConfiguration cluster();
+	public abstract Servers.@Nullable Cluster cluster();
 
 	public abstract boolean usesTls();
 
@@ -34,8 +30,8 @@ public abstract class ConnectionSource {
 	 * Return a source for one server of a Sentinel or cluster node.
 	 * @param name the name to verify in the server's certificate, if its address has none
 	 */
-	public abstract ConnectionSource forServer(RedisStandaloneConfiguration server, @Nullable ServerName name,
-			Purpose purpose, Duration connectTimeout);
+	public abstract ConnectionSource forServer(Servers.Standalone server, @Nullable ServerName name, Purpose purpose,
+			Duration connectTimeout);
 
 	/** Free the resources of this source. This method does not throw. */
 	public void release() {

@@ -14,12 +14,13 @@ import io.github.redlock.internal.redis.script.Invocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-import org.springframework.data.redis.connection.MessageListener;
-import org.springframework.data.redis.connection.SubscriptionListener;
-
 /**
  * A connection to one server. Each connection is used either for scripts or for a
  * subscription. A connection that has failed is discarded.
+ * <p>
+ * Each connection is one socket that only the library uses. No reply may come from a
+ * later socket, because its server has not been checked, and a {@code WAIT} command there
+ * would not cover the earlier writes.
  */
 public abstract class DriverConnection implements AutoCloseable {
 
@@ -60,42 +61,6 @@ public abstract class DriverConnection implements AutoCloseable {
 
 	/** Run a command whose reply consists of nested lists, and wait for the reply. */
 	public abstract @Nullable Object query(String command, String... arguments);
-
-	public boolean isCluster() {
-		return false;
-	}
-
-	/**
-	 * Return whether the driver chooses a server for each command, and hides the sockets
-	 * to those servers.
-	 */
-	public boolean routesCommands() {
-		return isCluster();
-	}
-
-	/**
-	 * Return whether the driver may send a command again after a lost reply, without
-	 * reporting an error.
-	 */
-	public boolean repeatsCommands() {
-		return routesCommands();
-	}
-
-	/**
-	 * Return whether the driver can replace the underlying connection without reporting
-	 * an error.
-	 */
-	public boolean reconnectsSilently() {
-		return true;
-	}
-
-	/**
-	 * Return whether replies can come from a new socket, because this class cannot notice
-	 * that the driver {@linkplain #reconnectsSilently() has reconnected}.
-	 */
-	public boolean hidesReconnects() {
-		return reconnectsSilently();
-	}
 
 	/**
 	 * Return whether the connection must be replaced before the next batch, for example
@@ -140,7 +105,12 @@ public abstract class DriverConnection implements AutoCloseable {
 	}
 
 	/** Receives the events of a subscription on a driver thread. */
-	public interface Listener extends MessageListener, SubscriptionListener {
+	public interface Listener {
+
+		/** Called for each confirmation, also for that of a repeated subscription. */
+		void onSubscribed();
+
+		void onMessage(byte[] body);
 
 		void onFailure(RuntimeException error);
 

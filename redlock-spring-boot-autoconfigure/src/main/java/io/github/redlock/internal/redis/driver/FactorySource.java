@@ -5,20 +5,22 @@
 
 package io.github.redlock.internal.redis.driver;
 
-import java.time.Duration;
+import java.lang.reflect.Method;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import org.slf4j.Logger;
 
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Opens connections with a Spring Data Redis factory. A <em>shared</em> factory belongs
- * to the application. A <em>dedicated</em> factory serves one connection, and is
- * destroyed afterward.
+ * to the application, so its own connections are never borrowed. A <em>dedicated</em>
+ * factory serves one connection, and is destroyed afterward.
  *
  * @param <F> the type of the factory
  */
@@ -30,28 +32,43 @@ public abstract class FactorySource<F extends RedisConnectionFactory> extends Co
 
 	private final boolean dedicated;
 
-	private final Unwrapper unwrapper;
-
-	protected FactorySource(F factory, boolean dedicated, Unwrapper unwrapper) {
+	protected FactorySource(F factory, boolean dedicated) {
 		this.factory = factory;
 		this.dedicated = dedicated;
-		this.unwrapper = unwrapper;
 	}
 
-	public F factory() {
+	protected F factory() {
 		return this.factory;
 	}
 
-	public boolean isDedicated() {
+	protected boolean isDedicated() {
 		return this.dedicated;
 	}
 
-	@Override
-	public DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
-		RedisConnection connection = this.factory.getConnection();
-		return this.unwrapper.unwrap(this, connection, node, purpose, readTimeout)
-			.orElseGet(() -> new SpringDataConnection(connection, this::release));
+	/**
+	 * Return whether the factory's class, unlike the given class of Spring Data Redis,
+	 * declares a method whose name matches a pattern.
+	 */
+	protected boolean overrides(Class<?> base, String names) {
+		for (Class<?> type = ClassUtils.getUserClass(this.factory); type != base; type = type.getSuperclass()) {
+			if (Stream.of(type.getDeclaredMethods())
+				.map(Method::getName)
+				.anyMatch((name) -> name.matches(names)
+						&& ReflectionUtils.findMethod(base, name, (Class<?>[]) null) != null)) {
+				return true;
+			}
+		}
+		return false;
 	}
+
+	/**
+	 * Return why the library cannot open connections of its own with a shared factory, if
+	 * that is so. This method does not contact the server.
+	 */
+	public abstract Optional<String> obstacle();
+
+	/** Return the settings of the factory, which a subclass may ignore. */
+	public abstract Servers servers();
 
 	@Override
 	public void release() {
@@ -63,19 +80,6 @@ public abstract class FactorySource<F extends RedisConnectionFactory> extends Co
 				logger.debug("Failed to destroy a connection factory", ex);
 			}
 		}
-	}
-
-	/**
-	 * Finds the driver behind a Spring Data Redis connection. Only the driver's own API
-	 * can pipeline scripts and wait for replicas.
-	 */
-	@FunctionalInterface
-	public interface Unwrapper {
-
-		/** Return the driver's connection, unless the driver is hidden or unknown. */
-		Optional<DriverConnection> unwrap(FactorySource<?> source, RedisConnection connection, String node,
-				Purpose purpose, Duration readTimeout);
-
 	}
 
 }

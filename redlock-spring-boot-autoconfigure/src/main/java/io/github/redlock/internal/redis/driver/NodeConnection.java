@@ -10,14 +10,10 @@ import java.util.Objects;
 import java.util.Set;
 
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.redis.driver.Servers.Credentials;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.ssl.SslBundle;
-import org.springframework.data.redis.connection.RedisClusterConfiguration;
-import org.springframework.data.redis.connection.RedisConfiguration;
-import org.springframework.data.redis.connection.RedisPassword;
-import org.springframework.data.redis.connection.RedisSentinelConfiguration;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 
 /**
  * The settings with which the library connects to one node.
@@ -30,8 +26,8 @@ import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
  * @param waitForReplicas the number of replicas that must acknowledge a lock, or
  * {@code null} for the default
  */
-public record NodeConnection(String name, String host, int port, RedisConfiguration servers,
-		@Nullable SslBundle sslBundle, @Nullable Integer waitForReplicas) {
+public record NodeConnection(String name, String host, int port, Servers servers, @Nullable SslBundle sslBundle,
+		@Nullable Integer waitForReplicas) {
 
 	private static final Set<String> LOOPBACK_HOSTS = Set.of("localhost", "127.0.0.1", "::1", "0:0:0:0:0:0:0:1");
 
@@ -43,25 +39,23 @@ public record NodeConnection(String name, String host, int port, RedisConfigurat
 	public static NodeConnection of(String label, String text) {
 		RedisUrl url = RedisUrl.parse(label + ".url", text);
 		RedisUrl.checkPort(label, url.port());
-		RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(url.host(), url.port());
-		server.setDatabase(Objects.requireNonNullElse(url.database(), 0));
-		server.setUsername(url.username());
-		server.setPassword(RedisPassword.of(url.password()));
+		Servers server = new Servers.Standalone(new Address(url.host(), url.port()),
+				Objects.requireNonNullElse(url.database(), 0), Credentials.of(url.username(), url.password()));
 		return new NodeConnection(url.host() + ":" + url.port(), url.host(), url.port(), server,
 				url.tls() ? SslBundle.systemDefault() : null, null);
 	}
 
 	public boolean isCluster() {
-		return this.servers instanceof RedisClusterConfiguration;
+		return this.servers instanceof Servers.Cluster;
 	}
 
 	public Topology topology() {
 		return isCluster() ? Topology.CLUSTER
-				: (this.servers instanceof RedisSentinelConfiguration) ? Topology.SENTINEL : Topology.DIRECT;
+				: (this.servers instanceof Servers.Sentinel) ? Topology.SENTINEL : Topology.DIRECT;
 	}
 
 	public int database() {
-		return RedisConfiguration.getDatabaseOrElse(this.servers, () -> 0);
+		return this.servers.database();
 	}
 
 	/**
@@ -71,8 +65,7 @@ public record NodeConnection(String name, String host, int port, RedisConfigurat
 	 * Sentinel address can serve several masters.
 	 */
 	public String address() {
-		String master = (this.servers instanceof RedisSentinelConfiguration sentinel)
-				? Objects.requireNonNull(sentinel.getMaster()).getName() + "@" : "";
+		String master = (this.servers instanceof Servers.Sentinel sentinel) ? sentinel.master() + "@" : "";
 		String lowerCase = this.host.toLowerCase(Locale.ROOT);
 		return master + (LOOPBACK_HOSTS.contains(lowerCase) ? "localhost" : lowerCase) + ":" + this.port;
 	}

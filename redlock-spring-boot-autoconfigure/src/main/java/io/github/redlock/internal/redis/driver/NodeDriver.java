@@ -19,6 +19,9 @@ public interface NodeDriver {
 	/** The name of a class whose presence indicates that Jedis is on the classpath. */
 	String JEDIS = "redis.clients.jedis.Connection";
 
+	/** A class that exists if the application has Spring Data Redis. */
+	String SPRING_DATA = "org.springframework.data.redis.connection.RedisConnectionFactory";
+
 	/** The name of a class that Jedis 6.0 has added. */
 	String JEDIS_6 = "redis.clients.jedis.SslOptions";
 
@@ -52,12 +55,16 @@ public interface NodeDriver {
 			throw new RedlockConfigurationException(
 					property + " requires Jedis 6.0 or later, but an older version is on the classpath.",
 					"Upgrade redis.clients:jedis, or remove the setting that pins its version, such as jedis.version."
-							+ " To keep that version, add io.lettuce:lettuce-core and set redlock.client-type=lettuce"
+							+ " To keep that version, add spring-boot-starter-data-redis and set redlock.client-type=lettuce"
 							+ " or, with Redlock.builder(), pass a connection factory for each node.");
 		}
-		if (!useJedis && !hasLettuce) {
-			throw new RedlockConfigurationException(property + " is set, but Lettuce is not on the classpath.",
-					"Add io.lettuce:lettuce-core, or remove redlock.client-type.");
+		if (!useJedis && !(hasLettuce && ClassUtils.isPresent(SPRING_DATA, classLoader))) {
+			throw new RedlockConfigurationException(
+					property + " is set, but "
+							+ (hasLettuce ? "Spring Data Redis, which configures Lettuce," : "Lettuce")
+							+ " is not on the classpath.",
+					"Add org.springframework.boot:spring-boot-starter-data-redis. To use Jedis instead, remove"
+							+ " redlock.client-type, and do not exclude Jedis from the Redlock starter.");
 		}
 		return useJedis;
 	}

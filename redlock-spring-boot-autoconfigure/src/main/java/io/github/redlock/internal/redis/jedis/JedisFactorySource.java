@@ -16,59 +16,61 @@ import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.FactorySource;
 import io.github.redlock.internal.redis.driver.Purpose;
 import io.github.redlock.internal.redis.driver.ServerName;
-import io.github.redlock.internal.redis.script.ConnectionFailure;
+import io.github.redlock.internal.redis.driver.Servers;
+import io.github.redlock.internal.redis.driver.SpringDataServers;
+import io.github.redlock.internal.redis.driver.Topology;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import redis.clients.jedis.Jedis;
 
-import org.springframework.data.redis.connection.RedisClusterConfiguration;
-import org.springframework.data.redis.connection.RedisConnection;
-import org.springframework.data.redis.connection.RedisSentinelConfiguration;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
 /**
- * Opens connections with a Jedis factory. This class must load without Jedis, because
- * {@link #unwrap} receives the connections of any driver.
+ * Opens connections with a Jedis factory.
  */
 public final class JedisFactorySource extends FactorySource<JedisConnectionFactory> {
 
 	private static final Logger logger = BackgroundLogger.of(JedisFactorySource.class);
 
+	private final boolean replaceable;
+
 	@GuardedBy("this")
 	private @Nullable RedisClientSockets sockets;
 
-	private JedisFactorySource(JedisConnectionFactory factory, boolean dedicated, Unwrapper unwrapper) {
-		super(factory, dedicated, unwrapper);
+	private JedisFactorySource(JedisConnectionFactory factory, boolean dedicated, boolean replaceable) {
+		super(factory, dedicated);
+		this.replaceable = replaceable;
 	}
 
-	/** Use a started factory that belongs to the application. */
-	public static ConnectionSource shared(JedisConnectionFactory factory, Unwrapper unwrapper) {
+	/**
+	 * Use a started factory that belongs to the application.
+	 * @param replaceable whether another factory takes over once this one has stopped
+	 */
+	public static FactorySource<?> shared(JedisConnectionFactory factory, boolean replaceable) {
 		if ((factory.isRedisSentinelAware() || factory.isRedisClusterAware())
 				&& JedisFactories.customizesClient(factory)) {
 			logger.warn("Locks ignore customizeClient() on a Jedis connection factory for Sentinel or Redis Cluster."
 					+ " If it sets addresses, a database, credentials or TLS, configure the node with these settings in redlock.nodes."
 					+ " If that changes the database or server, stop all instances first, or a lock can have two holders");
 		}
-		return new JedisFactorySource(factory, false, unwrapper);
+		return new JedisFactorySource(factory, false, replaceable);
 	}
 
 	/**
-	 * Use a factory for one connection, and destroy it afterward.
-	 * @param factory a factory that is started, unless it only supplies the settings of
-	 * Sentinel or a Redis Cluster
+	 * Use a started factory without a pool for one connection, and destroy it afterward.
 	 */
 	public static ConnectionSource dedicated(JedisConnectionFactory factory) {
-		return new JedisFactorySource(factory, true, JedisFactorySource::unwrap);
+		return new JedisFactorySource(factory, true, false);
 	}
 
 	@Override
-	public @Nullable RedisSentinelConfiguration sentinels() {
-		return factory().getSentinelConfiguration();
+	public Servers.@Nullable Sentinel sentinels() {
+		return SpringDataServers.from(factory().getSentinelConfiguration());
 	}
 
 	@Override
-	public @Nullable RedisClusterConfiguration cluster() {
-		return factory().getClusterConfiguration();
+	public Servers.@Nullable Cluster cluster() {
+		return SpringDataServers.from(factory().getClusterConfiguration());
 	}
 
 	@Override
@@ -77,25 +79,48 @@ public final class JedisFactorySource extends FactorySource<JedisConnectionFacto
 	}
 
 	@Override
+	public Servers servers() {
+		Servers several = (cluster() != null) ? cluster() : sentinels();
+		return (several != null) ? several
+				: SpringDataServers.standalone(factory().getHostName(), factory().getPort(), factory().getDatabase());
+	}
+
+	@Override
+	public Optional<String> obstacle() {
+		return (opensOwnWay() && !JedisFactories.usesRedisClient(factory()) && Topology.of(this) == Topology.DIRECT)
+				? Optional.of("it overrides how Jedis connects") : Optional.empty();
+	}
+
+	/** Return whether a copy of the factory's settings could connect differently. */
+	private boolean opensOwnWay() {
+		return overrides(JedisConnectionFactory.class, "getConnection|(fetch|create|postProcess).*");
+	}
+
+	@Override
 	public DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
-		if (!isDedicated()) {
-			if (factory().getClass() == JedisConnectionFactory.class) {
-				return JedisFactories.customizesClient(factory()) ? customizedSockets().open(node, readTimeout)
-						: openUnpooled(node, purpose, readTimeout);
+		if (isDedicated()) {
+			JedisDriverConnection connection = new JedisDriverConnection(node,
+					(Jedis) factory().getConnection().getNativeConnection(), this::release);
+			if (purpose == Purpose.SCRIPTS) {
+				connection.setReadTimeout(readTimeout);
 			}
-			Optional<RedisClientSockets> current = JedisFactories.usesRedisClient(factory())
-					? RedisClientSockets.of(factory()) : Optional.empty();
-			if (current.isPresent()) {
-				return current.get().openUntilPoolCloses(node, readTimeout);
-			}
+			return connection;
 		}
-		return super.open(node, purpose, readTimeout);
+		if (opensOwnWay()) {
+			return RedisClientSockets.of(factory()).openUntilPoolCloses(node, readTimeout);
+		}
+		boolean running = factory().isRunning();
+		DriverConnection connection = JedisFactories.customizesClient(factory())
+				? customizedSockets().open(node, readTimeout) : openUnpooled(node, purpose, readTimeout);
+		if (this.replaceable && running) {
+			connection.watchWith(() -> !factory().isRunning());
+		}
+		return connection;
 	}
 
 	/**
 	 * Open a new socket with the settings of the application's factory. A socket from its
-	 * pool can still lead to a former master. A subclass may open connections in its own
-	 * way, so its settings are not copied.
+	 * pool can still lead to a former master.
 	 */
 	private DriverConnection openUnpooled(String node, Purpose purpose, Duration readTimeout) {
 		ConnectionSource copy = dedicated(
@@ -118,45 +143,16 @@ public final class JedisFactorySource extends FactorySource<JedisConnectionFacto
 	private synchronized RedisClientSockets customizedSockets() {
 		if (this.sockets == null || factory().isRunning()) {
 			this.sockets = RedisClientSockets
-				.of(factory().isRunning() ? factory() : JedisFactories.startedCopy(factory()))
-				.orElseThrow();
+				.of(factory().isRunning() ? factory() : JedisFactories.startedCopy(factory()));
 		}
 		return this.sockets;
 	}
 
-	/** Unwrap a connection of any source, if it uses Jedis. */
-	public static Optional<DriverConnection> unwrap(FactorySource<?> source, RedisConnection connection, String node,
-			Purpose purpose, Duration readTimeout) {
-		// Detect Jedis by the class of the native connection, which also works if the
-		// Spring Data Redis connection is wrapped in a decorator.
-		Object nativeConnection = connection.getNativeConnection();
-		if (!nativeConnection.getClass().getName().startsWith("redis.clients.")) {
-			return Optional.empty();
-		}
-		if (!JedisDriverConnection.supports(nativeConnection)) {
-			if (purpose == Purpose.SUBSCRIPTION) {
-				// Such a client, as for Sentinel, can subscribe only with Jedis's own
-				// subscriber, which can spoil a socket of the application's pool.
-				connection.close();
-				throw new ConnectionFailure("the application's Jedis client does not reveal its sockets", null);
-			}
-			return Optional.empty();
-		}
-		JedisDriverConnection jedis = new JedisDriverConnection(node, nativeConnection, connection::close,
-				source::release);
-		if (source.isDedicated() && purpose == Purpose.SCRIPTS) {
-			jedis.setReadTimeout(readTimeout);
-		}
-		else if (purpose == Purpose.SCRIPTS) {
-			jedis.setMinReadTimeout(readTimeout);
-		}
-		return Optional.of(jedis);
-	}
-
 	@Override
-	public ConnectionSource forServer(RedisStandaloneConfiguration server, @Nullable ServerName name, Purpose purpose,
+	public ConnectionSource forServer(Servers.Standalone server, @Nullable ServerName name, Purpose purpose,
 			Duration connectTimeout) {
-		return dedicated(JedisFactories.dedicatedCopy(factory(), server, name, connectTimeout));
+		return dedicated(JedisFactories.dedicatedCopy(factory(), SpringDataServers.toServerSettings(server), name,
+				connectTimeout));
 	}
 
 }

@@ -16,6 +16,7 @@ import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.Purpose;
 import io.github.redlock.internal.redis.driver.ServerName;
+import io.github.redlock.internal.redis.driver.Servers;
 import io.github.redlock.internal.redis.script.NodeErrors;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.ClientSetInfoConfig;
@@ -25,10 +26,6 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisClientConfig;
 
 import org.springframework.boot.ssl.SslBundle;
-import org.springframework.data.redis.connection.RedisClusterConfiguration;
-import org.springframework.data.redis.connection.RedisConfiguration;
-import org.springframework.data.redis.connection.RedisSentinelConfiguration;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.util.StringUtils;
 
 /**
@@ -37,7 +34,7 @@ import org.springframework.util.StringUtils;
  */
 final class JedisSocketSource extends ConnectionSource {
 
-	private final RedisConfiguration servers;
+	private final Servers servers;
 
 	private final @Nullable SslBundle sslBundle;
 
@@ -52,12 +49,12 @@ final class JedisSocketSource extends ConnectionSource {
 	 * @param connectTimeout the timeout for opening a socket, and for the handshake
 	 * @param customizer receives the settings of each connection
 	 */
-	JedisSocketSource(RedisConfiguration servers, @Nullable SslBundle sslBundle, Duration connectTimeout,
+	JedisSocketSource(Servers servers, @Nullable SslBundle sslBundle, Duration connectTimeout,
 			Consumer<DefaultJedisClientConfig.Builder> customizer) {
 		this(servers, sslBundle, null, connectTimeout, customizer);
 	}
 
-	private JedisSocketSource(RedisConfiguration servers, @Nullable SslBundle sslBundle, @Nullable ServerName name,
+	private JedisSocketSource(Servers servers, @Nullable SslBundle sslBundle, @Nullable ServerName name,
 			Duration connectTimeout, Consumer<DefaultJedisClientConfig.Builder> customizer) {
 		this.servers = servers;
 		this.sslBundle = sslBundle;
@@ -67,13 +64,13 @@ final class JedisSocketSource extends ConnectionSource {
 	}
 
 	@Override
-	public @Nullable RedisSentinelConfiguration sentinels() {
-		return (this.servers instanceof RedisSentinelConfiguration sentinels) ? sentinels : null;
+	public Servers.@Nullable Sentinel sentinels() {
+		return (this.servers instanceof Servers.Sentinel sentinels) ? sentinels : null;
 	}
 
 	@Override
-	public @Nullable RedisClusterConfiguration cluster() {
-		return (this.servers instanceof RedisClusterConfiguration cluster) ? cluster : null;
+	public Servers.@Nullable Cluster cluster() {
+		return (this.servers instanceof Servers.Cluster cluster) ? cluster : null;
 	}
 
 	@Override
@@ -83,18 +80,18 @@ final class JedisSocketSource extends ConnectionSource {
 
 	@Override
 	public DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
-		RedisStandaloneConfiguration server = (RedisStandaloneConfiguration) this.servers;
+		Servers.Standalone server = (Servers.Standalone) this.servers;
 		DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder()
 			.from(new Transport(this.sslBundle, this.name))
 			.credentialsProvider(null)
-			.user(StringUtils.hasText(server.getUsername()) ? server.getUsername() : null)
-			.password(server.getPassword().map(String::new).orElse(null))
-			.database(server.getDatabase())
+			.user(StringUtils.hasText(server.credentials().username()) ? server.credentials().username() : null)
+			.password(server.credentials().password())
+			.database(server.database())
 			.clientSetInfoConfig(ClientSetInfoConfig.DISABLED)
 			.timeoutMillis(Math.toIntExact(this.connectTimeout.toMillis()));
 		this.customizer.accept(config);
-		Jedis jedis = connect(new HostAndPort(server.getHostName(), server.getPort()), config.build());
-		JedisDriverConnection connection = new JedisDriverConnection(node, jedis, jedis::close, this::release);
+		Jedis jedis = connect(new HostAndPort(server.address().host(), server.address().port()), config.build());
+		JedisDriverConnection connection = new JedisDriverConnection(node, jedis, this::release);
 		if (purpose == Purpose.SCRIPTS) {
 			connection.setReadTimeout(readTimeout);
 		}
@@ -120,7 +117,7 @@ final class JedisSocketSource extends ConnectionSource {
 	}
 
 	@Override
-	public ConnectionSource forServer(RedisStandaloneConfiguration server, @Nullable ServerName name, Purpose purpose,
+	public ConnectionSource forServer(Servers.Standalone server, @Nullable ServerName name, Purpose purpose,
 			Duration connectTimeout) {
 		return new JedisSocketSource(server, this.sslBundle, name, connectTimeout, this.customizer);
 	}

@@ -6,7 +6,6 @@
 package io.github.redlock.internal.redis.jedis;
 
 import java.time.Duration;
-import java.util.Optional;
 
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
@@ -15,7 +14,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.util.Pool;
 
-import org.springframework.data.redis.RedisConnectionFailureException;
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
@@ -41,19 +40,21 @@ final class RedisClientSockets {
 		}
 	}
 
-	/**
-	 * Return the sockets of a running factory, unless a subclass provides another client.
-	 */
-	static Optional<RedisClientSockets> of(JedisConnectionFactory factory) {
+	/** Return the sockets of a running factory. */
+	static RedisClientSockets of(JedisConnectionFactory factory) {
 		try (RedisConnection connection = factory.getConnection()) {
-			return (connection.getNativeConnection() instanceof RedisClient client)
-					? Optional.of(new RedisClientSockets(client)) : Optional.empty();
+			if (connection.getNativeConnection() instanceof RedisClient client) {
+				return new RedisClientSockets(client);
+			}
+			throw new ConnectionFailure(
+					"the application's subclass of the Jedis factory hides its client; list the server in redlock.nodes",
+					null);
 		}
 	}
 
 	/**
-	 * Open a connection that is replaced when the pool closes. A proxy or a subclass may
-	 * then delegate to a factory for another server, as after a refresh of its settings.
+	 * Open a connection that is replaced when the pool closes. A subclass may then
+	 * delegate to a factory for another server, as after a refresh of its settings.
 	 */
 	DriverConnection openUntilPoolCloses(String node, Duration readTimeout) {
 		DriverConnection connection = open(node, readTimeout);
@@ -62,8 +63,7 @@ final class RedisClientSockets {
 	}
 
 	DriverConnection open(String node, Duration readTimeout) {
-		Jedis jedis = connect();
-		JedisDriverConnection connection = new JedisDriverConnection(node, jedis, jedis::close, () -> {
+		JedisDriverConnection connection = new JedisDriverConnection(node, connect(), () -> {
 		});
 		connection.setReadTimeout(readTimeout);
 		return connection;
@@ -74,7 +74,7 @@ final class RedisClientSockets {
 			return new Jedis(this.pool.getFactory().makeObject().getObject());
 		}
 		catch (Exception ex) {
-			throw new RedisConnectionFailureException("Cannot open a Jedis connection", ex);
+			throw new DataAccessResourceFailureException("Cannot open a Jedis connection", ex);
 		}
 	}
 

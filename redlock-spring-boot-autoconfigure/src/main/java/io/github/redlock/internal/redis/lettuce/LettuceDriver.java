@@ -13,6 +13,7 @@ import java.util.function.BiConsumer;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.internal.redis.driver.NodeConnection;
 import io.github.redlock.internal.redis.driver.NodeDriver;
+import io.github.redlock.internal.redis.driver.SpringDataServers;
 import io.github.redlock.internal.redis.driver.Topology;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.SocketOptions;
@@ -74,9 +75,9 @@ public final class LettuceDriver implements NodeDriver {
 			this.customizer.accept(node.name(), builder);
 		}
 		// A factory for Sentinel or a Redis Cluster only supplies the settings.
-		return LettuceFactorySource
-			.dedicated((node.topology() == Topology.DIRECT) ? DedicatedLettuceFactory.start(node.servers(), builder)
-					: new LettuceConnectionFactory(node.servers(), builder.build()));
+		return LettuceFactorySource.dedicated((node.topology() == Topology.DIRECT)
+				? DedicatedLettuceFactory.start(SpringDataServers.toSettings(node.servers()), builder)
+				: new LettuceConnectionFactory(SpringDataServers.toSettings(node.servers()), builder.build()));
 	}
 
 	private static ClientOptions options(NodeConnection node, Duration connectTimeout) {

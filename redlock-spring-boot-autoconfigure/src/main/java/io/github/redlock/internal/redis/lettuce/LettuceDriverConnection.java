@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,33 +19,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-import io.github.redlock.internal.redis.driver.SpringDataConnection;
+import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.Wait;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
-import io.lettuce.core.AbstractRedisAsyncCommands;
 import io.lettuce.core.RedisChannelHandler;
-import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.ScriptOutputType;
-import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.StatefulRedisConnection;
-import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
+import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.output.ArrayOutput;
+import io.lettuce.core.protocol.CommandArgs;
+import io.lettuce.core.protocol.CommandType;
+import io.lettuce.core.pubsub.RedisPubSubAdapter;
+import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.data.redis.RedisConnectionFailureException;
-import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.data.redis.connection.lettuce.LettuceConnection;
-import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.dao.DataAccessResourceFailureException;
 
 /**
  * A connection that uses the asynchronous Lettuce API directly. A Spring Data Redis
  * pipeline is unsuitable, because it discards all replies if any reply is an error. This
  * class is loaded only if Lettuce is in use.
  */
-final class LettuceDriverConnection extends SpringDataConnection {
+final class LettuceDriverConnection extends DriverConnection {
 
 	/**
 	 * The number of shorter waits into which the read timeout is divided. A long process
@@ -55,24 +53,20 @@ final class LettuceDriverConnection extends SpringDataConnection {
 	 */
 	private static final int TIMEOUT_PARTS = 8;
 
-	private final LettuceConnection connection;
+	private final StatefulRedisConnection<byte[], byte[]> socket;
 
-	private final RedisClusterAsyncCommands<byte[], byte[]> commands;
-
-	/** The connection that this object has opened itself, if any. */
-	private final @Nullable StatefulRedisConnection<byte[], byte[]> own;
-
-	/** Whether the application has configured master/replica routing. */
-	private final boolean routed;
+	private final RedisAsyncCommands<byte[], byte[]> commands;
 
 	private final Duration timeout;
+
+	private final Duration queryTimeout;
 
 	/** The batches whose replies have not been read, oldest first. */
 	private final Queue<List<CompletableFuture<?>>> unread = new ConcurrentLinkedQueue<>();
 
 	/**
-	 * Ends this connection when its socket closes. Lettuce could otherwise repeat a
-	 * {@code WAIT} command on a new socket, where it does not cover the earlier writes.
+	 * Ends this connection when its socket closes. The client of an application can
+	 * reconnect by itself, and would then repeat the commands on a new socket.
 	 */
 	private final RedisConnectionStateListener listener = new RedisConnectionStateListener() {
 
@@ -86,97 +80,43 @@ final class LettuceDriverConnection extends SpringDataConnection {
 
 	private volatile boolean disconnected;
 
-	LettuceDriverConnection(RedisConnectionFactory factory, boolean dedicated, LettuceConnection connection,
-			Duration timeout, Runnable onClose) {
-		super(connection, closeAction(factory, connection), onClose);
-		this.connection = connection;
+	/**
+	 * Create a connection.
+	 * @param socket a connection for Pub/Sub, if this one will {@link #listen}
+	 * @param timeout the limit for the replies to scripts
+	 * @param queryTimeout the limit for other replies
+	 */
+	LettuceDriverConnection(StatefulRedisConnection<byte[], byte[]> socket, Duration timeout, Duration queryTimeout,
+			Runnable disconnect, Runnable onClose) {
+		super(disconnect, onClose);
+		this.socket = socket;
+		this.commands = socket.async();
 		this.timeout = timeout;
-		this.own = dedicated ? null : connectWithClientOf(factory);
-		this.routed = !dedicated && this.own == null;
-		this.commands = (this.own != null) ? this.own.async() : unsharedCommands(connection);
-		socket().ifPresent((socket) -> socket.addListener(this.listener));
-	}
-
-	/**
-	 * Return an action that closes a connection, unless its factory has stopped in the
-	 * meantime. That has closed all connections, and Lettuce warns about a second close.
-	 * A restarted factory has a new client.
-	 */
-	static Runnable closeAction(RedisConnectionFactory factory, LettuceConnection connection) {
-		Object client = runningClient(factory);
-		return () -> {
-			if (client == null || client.equals(runningClient(factory))) {
-				connection.close();
-			}
-		};
-	}
-
-	private static @Nullable Object runningClient(RedisConnectionFactory factory) {
-		return (factory instanceof LettuceConnectionFactory lettuce && lettuce.isRunning()) ? lettuce.getNativeClient()
-				: null;
-	}
-
-	/**
-	 * Open a connection that is neither shared nor pooled, if the factory is known to
-	 * connect to a single server. A {@code WAIT} command would block the application's
-	 * commands on a shared connection, and a pooled one can stay on a former master.
-	 */
-	private static @Nullable StatefulRedisConnection<byte[], byte[]> connectWithClientOf(
-			RedisConnectionFactory factory) {
-		if (factory instanceof LettuceConnectionFactory lettuce
-				&& lettuce.getClientConfiguration().getReadFrom().isEmpty()
-				&& lettuce.getNativeClient() instanceof RedisClient nativeClient) {
-			try {
-				StatefulRedisConnection<byte[], byte[]> own = nativeClient.connect(ByteArrayCodec.INSTANCE);
-				// The application's timeout can be shorter than a WAIT command may take.
-				// This class applies its own timeouts.
-				own.setTimeout(Duration.ofDays(1));
-				return own;
-			}
-			catch (IllegalStateException ex) {
-				// The client of a static master/replica configuration has no address.
-			}
-		}
-		return null;
-	}
-
-	/** Spring Data Redis provides an unshared connection only in pipelining mode. */
-	private static RedisClusterAsyncCommands<byte[], byte[]> unsharedCommands(LettuceConnection connection) {
-		connection.openPipeline();
-		RedisClusterAsyncCommands<byte[], byte[]> commands = connection.getNativeConnection();
-		connection.closePipeline();
-		return commands;
-	}
-
-	/** Return the connection to a single server, unless a proxy or a cluster hides it. */
-	private Optional<StatefulConnection<?, ?>> socket() {
-		return (this.commands instanceof AbstractRedisAsyncCommands<?, ?> known && !isCluster())
-				? Optional.of(known.getConnection()) : Optional.empty();
+		this.queryTimeout = queryTimeout;
+		// The application's timeout can be shorter than a WAIT command may take. This
+		// class applies its own timeouts.
+		socket.setTimeout(Duration.ofDays(1));
+		socket.addListener(this.listener);
 	}
 
 	private void failUnread() {
-		RuntimeException error = new RedisConnectionFailureException("The connection was closed");
+		RuntimeException error = closed();
 		this.unread.forEach((batch) -> batch.forEach((command) -> command.completeExceptionally(error)));
 	}
 
-	@Override
-	public boolean routesCommands() {
-		return this.routed || super.routesCommands();
+	private static RuntimeException closed() {
+		return new DataAccessResourceFailureException("The connection was closed");
 	}
 
-	@Override
-	public boolean repeatsCommands() {
-		return routesCommands();
-	}
-
-	@Override
-	public boolean reconnectsSilently() {
-		return socket().map((socket) -> socket.getOptions().isAutoReconnect()).orElse(true);
-	}
-
-	@Override
-	public boolean hidesReconnects() {
-		return this.routed || socket().isEmpty();
+	/**
+	 * Register commands that have just been sent, unless a later socket may have them.
+	 */
+	private void expect(List<CompletableFuture<?>> sent) {
+		this.unread.add(sent);
+		if (this.disconnected) {
+			failUnread();
+			throw closed();
+		}
 	}
 
 	@Override
@@ -186,18 +126,56 @@ final class LettuceDriverConnection extends SpringDataConnection {
 
 	@Override
 	public Object info() {
-		if (this.own == null) {
-			return super.info();
-		}
-		CompletableFuture<List<String>> info = this.own.async().info().thenApply(List::of).toCompletableFuture();
-		await(info, this.timeout);
-		return Objects.requireNonNull(replyOf(info));
+		Object reply = Objects.requireNonNull(ask(this.commands.info()));
+		return (reply instanceof Throwable) ? reply : List.of(reply);
 	}
 
 	@Override
 	public @Nullable Object query(String command, String... arguments) {
-		return this.connection.execute(command, new ArrayOutput<>(ByteArrayCodec.INSTANCE),
-				LockKeys.bytes(List.of(arguments)));
+		Object reply = ask(
+				this.commands.dispatch(CommandType.valueOf(command), new ArrayOutput<>(ByteArrayCodec.INSTANCE),
+						new CommandArgs<>(ByteArrayCodec.INSTANCE).addValues(LockKeys.bytes(List.of(arguments)))));
+		if (reply instanceof RuntimeException error) {
+			throw error;
+		}
+		return reply;
+	}
+
+	private @Nullable Object ask(CompletionStage<?> command) {
+		CompletableFuture<?> sent = command.toCompletableFuture();
+		expect(List.of(sent));
+		await(sent, this.queryTimeout);
+		this.unread.remove();
+		return replyOf(sent, this.queryTimeout);
+	}
+
+	@Override
+	public void listen(String channel, Listener subscriber) {
+		pubSub().addListener(new RedisPubSubAdapter<>() {
+
+			@Override
+			public void subscribed(byte[] name, long count) {
+				subscriber.onSubscribed();
+			}
+
+			@Override
+			public void message(byte[] name, byte[] body) {
+				subscriber.onMessage(body);
+			}
+
+		});
+		resubscribe(channel);
+	}
+
+	@Override
+	public void resubscribe(String channel) {
+		if (ask(pubSub().async().subscribe(LockKeys.bytes(channel))) instanceof RuntimeException error) {
+			throw error;
+		}
+	}
+
+	private StatefulRedisPubSubConnection<byte[], byte[]> pubSub() {
+		return (StatefulRedisPubSubConnection<byte[], byte[]>) this.socket;
 	}
 
 	@Override
@@ -210,14 +188,9 @@ final class LettuceDriverConnection extends SpringDataConnection {
 		List<CompletableFuture<?>> sent = new ArrayList<>();
 		batch.forEach((invocation) -> sent.add(send(invocation).toCompletableFuture()));
 		if (wait != null) {
-			sent.add(isCluster()
-					? CompletableFuture.failedFuture(new UnsupportedOperationException("The shard is unknown"))
-					: this.commands.waitForReplication(wait.replicas(), wait.timeoutMillis()).toCompletableFuture());
+			sent.add(this.commands.waitForReplication(wait.replicas(), wait.timeoutMillis()).toCompletableFuture());
 		}
-		this.unread.add(sent);
-		if (this.disconnected) {
-			failUnread();
-		}
+		expect(sent);
 		return () -> {
 			CompletableFuture<?> scripts = CompletableFuture
 				.allOf(sent.subList(0, batch.size()).toArray(CompletableFuture<?>[]::new));
@@ -226,14 +199,14 @@ final class LettuceDriverConnection extends SpringDataConnection {
 				await(sent.get(batch.size()), this.timeout.plusMillis(wait.timeoutMillis()));
 			}
 			this.unread.remove();
-			return sent.stream().map(this::replyOf).toList();
+			return sent.stream().map((command) -> replyOf(command, this.timeout)).toList();
 		};
 	}
 
 	private CompletionStage<Object> send(Invocation invocation) {
 		byte[][] keys = LockKeys.bytes(invocation.keys());
 		byte[][] arguments = LockKeys.bytes(invocation.arguments());
-		ScriptOutputType type = ScriptOutputType.valueOf(invocation.script.returnType().name());
+		ScriptOutputType type = invocation.script.returnsInteger() ? ScriptOutputType.INTEGER : ScriptOutputType.MULTI;
 		return invocation.withSource ? this.commands.eval(invocation.script.text(), type, keys, arguments)
 				: this.commands.evalsha(invocation.script.sha(), type, keys, arguments);
 	}
@@ -254,23 +227,26 @@ final class LettuceDriverConnection extends SpringDataConnection {
 		}
 	}
 
-	private @Nullable Object replyOf(CompletableFuture<?> sent) {
+	private static @Nullable Object replyOf(CompletableFuture<?> sent, Duration timeout) {
 		// Canceling prevents Lettuce from sending the command after a reconnect.
 		if (sent.cancel(false)) {
-			return new TimeoutException("No response within " + this.timeout.toMillis() + "ms");
+			return toFailure(new TimeoutException("No response within " + timeout.toMillis() + "ms"));
 		}
-		return sent.<@Nullable Object>handle((reply, error) -> (error != null) ? error : reply).join();
+		return sent.<@Nullable Object>handle((reply, error) -> (error != null) ? toFailure(error) : reply).join();
+	}
+
+	/**
+	 * Lettuce has no type for a closed connection, but one for the errors of a server.
+	 */
+	private static RuntimeException toFailure(Throwable error) {
+		return (error instanceof RedisCommandExecutionException reply) ? reply
+				: new DataAccessResourceFailureException(String.valueOf(error.getMessage()), error);
 	}
 
 	@Override
 	public void close() {
 		failUnread();
-		socket().ifPresent((socket) -> socket.removeListener(this.listener));
-		// A stopped factory has closed the connection, and Lettuce warns about a second
-		// close.
-		if (this.own != null && !(this.own instanceof RedisChannelHandler<?, ?> handler && handler.isClosed())) {
-			CompletableFuture<Void> unused = this.own.closeAsync();
-		}
+		this.socket.removeListener(this.listener);
 		super.close();
 	}
 

@@ -10,21 +10,17 @@ import java.time.Duration;
 import io.github.redlock.internal.redis.driver.Purpose;
 import io.github.redlock.internal.redis.driver.ServerName;
 import io.lettuce.core.ClientOptions;
-import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.TimeoutOptions;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisConfiguration;
-import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration.LettuceClientConfigurationBuilder;
-import org.springframework.data.redis.connection.lettuce.LettuceConnection;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
-import org.springframework.data.redis.connection.lettuce.LettucePoolingClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.RedisCredentialsProviderFactory;
 
 /**
@@ -63,22 +59,6 @@ final class LettuceFactories {
 			builder.useSsl().verifyPeer(configuration.getVerifyMode());
 		}
 		return DedicatedLettuceFactory.start(server, builder);
-	}
-
-	/**
-	 * Replace an unused connection of a pooling factory with one that has the same client
-	 * but no pool. If a subscription ends during an outage, its {@code UNSUBSCRIBE} times
-	 * out, and Lettuce subscribes again when it reconnects. In a pool, that socket would
-	 * deliver the notifications for locks to the application's next listener.
-	 */
-	static LettuceConnection withoutPool(RedisConnectionFactory factory, LettuceConnection connection) {
-		if (factory instanceof LettuceConnectionFactory lettuce
-				&& lettuce.getClientConfiguration() instanceof LettucePoolingClientConfiguration
-				&& lettuce.getNativeClient() instanceof RedisClient client) {
-			connection.close();
-			return new LettuceConnection(lettuce.getTimeout(), client);
-		}
-		return connection;
 	}
 
 	/** Use the application's credentials for Sentinel if a connection leads to one. */

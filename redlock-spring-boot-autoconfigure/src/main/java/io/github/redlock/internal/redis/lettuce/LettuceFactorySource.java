@@ -7,35 +7,40 @@ package io.github.redlock.internal.redis.lettuce;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.FactorySource;
 import io.github.redlock.internal.redis.driver.Purpose;
 import io.github.redlock.internal.redis.driver.ServerName;
-import io.github.redlock.internal.redis.driver.SpringDataConnection;
+import io.github.redlock.internal.redis.driver.Servers;
+import io.github.redlock.internal.redis.driver.SpringDataServers;
+import io.github.redlock.internal.redis.driver.Topology;
+import io.lettuce.core.RedisChannelHandler;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.codec.RedisCodec;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.data.redis.connection.RedisClusterConfiguration;
-import org.springframework.data.redis.connection.RedisConnection;
-import org.springframework.data.redis.connection.RedisSentinelConfiguration;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
-import org.springframework.data.redis.connection.lettuce.LettuceConnection;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
- * Opens connections with a Lettuce factory. This class must load without Lettuce, because
- * {@link #unwrap} receives the connections of any driver.
+ * Opens connections with the client of a Lettuce factory. A {@code WAIT} command would
+ * block the application's commands on the factory's shared connection, and a pooled one
+ * can stay on a former master. Such a client connects to the configured address, whatever
+ * the factory's {@code ReadFrom} says.
  */
 public final class LettuceFactorySource extends FactorySource<LettuceConnectionFactory> {
 
-	private LettuceFactorySource(LettuceConnectionFactory factory, boolean dedicated, Unwrapper unwrapper) {
-		super(factory, dedicated, unwrapper);
+	private LettuceFactorySource(LettuceConnectionFactory factory, boolean dedicated) {
+		super(factory, dedicated);
 	}
 
 	/** Use a started factory that belongs to the application. */
-	public static ConnectionSource shared(LettuceConnectionFactory factory, Unwrapper unwrapper) {
-		return new LettuceFactorySource(factory, false, unwrapper);
+	public static FactorySource<?> shared(LettuceConnectionFactory factory) {
+		return new LettuceFactorySource(factory, false);
 	}
 
 	/**
@@ -44,17 +49,17 @@ public final class LettuceFactorySource extends FactorySource<LettuceConnectionF
 	 * Sentinel or a Redis Cluster
 	 */
 	public static ConnectionSource dedicated(LettuceConnectionFactory factory) {
-		return new LettuceFactorySource(factory, true, LettuceFactorySource::unwrap);
+		return new LettuceFactorySource(factory, true);
 	}
 
 	@Override
-	public @Nullable RedisSentinelConfiguration sentinels() {
-		return factory().getSentinelConfiguration();
+	public Servers.@Nullable Sentinel sentinels() {
+		return SpringDataServers.from(factory().getSentinelConfiguration());
 	}
 
 	@Override
-	public @Nullable RedisClusterConfiguration cluster() {
-		return factory().getClusterConfiguration();
+	public Servers.@Nullable Cluster cluster() {
+		return SpringDataServers.from(factory().getClusterConfiguration());
 	}
 
 	@Override
@@ -62,25 +67,76 @@ public final class LettuceFactorySource extends FactorySource<LettuceConnectionF
 		return factory().isUseSsl();
 	}
 
-	/** Unwrap a connection of any source, if it uses Lettuce. */
-	public static Optional<DriverConnection> unwrap(FactorySource<?> source, RedisConnection connection, String node,
-			Purpose purpose, Duration readTimeout) {
-		if (!(connection instanceof LettuceConnection lettuce)) {
-			return Optional.empty();
-		}
-		if (purpose == Purpose.SUBSCRIPTION) {
-			LettuceConnection unpooled = LettuceFactories.withoutPool(source.factory(), lettuce);
-			Runnable disconnect = LettuceDriverConnection.closeAction(source.factory(), unpooled);
-			return Optional.of(new SpringDataConnection(unpooled, disconnect, source::release));
-		}
-		return Optional.of(new LettuceDriverConnection(source.factory(), source.isDedicated(), lettuce, readTimeout,
-				source::release));
+	@Override
+	public Servers servers() {
+		Servers several = (cluster() != null) ? cluster() : sentinels();
+		return (several != null) ? several : SpringDataServers.standalone(lacksAddress() ? "" : factory().getHostName(),
+				factory().getPort(), factory().getDatabase());
 	}
 
 	@Override
-	public ConnectionSource forServer(RedisStandaloneConfiguration server, @Nullable ServerName name, Purpose purpose,
+	public Optional<String> obstacle() {
+		if (Topology.of(this) != Topology.DIRECT) {
+			return Optional.empty();
+		}
+		if (overrides(LettuceConnectionFactory.class, "getConnection")) {
+			return Optional.of("it overrides getConnection()");
+		}
+		return lacksAddress() ? Optional.of("it chooses among a static list of a master and its replicas")
+				: Optional.empty();
+	}
+
+	/**
+	 * Return whether the factory has a static master/replica configuration, which no
+	 * getter reveals. Lettuce rejects a client without an address before it rejects a
+	 * missing codec, so this call never connects.
+	 */
+	private boolean lacksAddress() {
+		try {
+			if (factory().isRunning()) {
+				client().connect((RedisCodec<?, ?>) null).close();
+			}
+			return false;
+		}
+		catch (IllegalArgumentException ex) {
+			return false;
+		}
+		catch (IllegalStateException ex) {
+			return true;
+		}
+	}
+
+	private RedisClient client() {
+		return (RedisClient) factory().getRequiredNativeClient();
+	}
+
+	@Override
+	public DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
+		StatefulRedisConnection<byte[], byte[]> socket = (purpose == Purpose.SUBSCRIPTION)
+				? client().connectPubSub(ByteArrayCodec.INSTANCE) : client().connect(ByteArrayCodec.INSTANCE);
+		// In a dedicated factory, the SilenceTimeout ends a query much earlier.
+		Duration queryTimeout = isDedicated() ? socket.getTimeout() : readTimeout;
+		return new LettuceDriverConnection(socket, readTimeout, queryTimeout, () -> close(socket), this::release);
+	}
+
+	/**
+	 * Lettuce warns about a second close, and a factory closes its sockets when it stops.
+	 * A dedicated factory stops next, so its socket must be gone by then.
+	 */
+	private void close(StatefulRedisConnection<?, ?> socket) {
+		if (!(socket instanceof RedisChannelHandler<?, ?> handler && handler.isClosed())) {
+			CompletableFuture<Void> closed = socket.closeAsync();
+			if (isDedicated()) {
+				closed.join();
+			}
+		}
+	}
+
+	@Override
+	public ConnectionSource forServer(Servers.Standalone server, @Nullable ServerName name, Purpose purpose,
 			Duration connectTimeout) {
-		return dedicated(LettuceFactories.dedicatedCopy(factory(), server, name, purpose, connectTimeout));
+		return dedicated(LettuceFactories.dedicatedCopy(factory(), SpringDataServers.toServerSettings(server), name,
+				purpose, connectTimeout));
 	}
 
 }

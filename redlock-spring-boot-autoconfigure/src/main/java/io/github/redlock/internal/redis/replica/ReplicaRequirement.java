@@ -254,10 +254,6 @@ public final class ReplicaRequirement {
 	}
 
 	private static String fix(@Nullable Object reply) {
-		if (reply instanceof UnsupportedOperationException) {
-			return "List the server in redlock.nodes instead of sharing this connection factory (with the same"
-					+ " database, or a lock can have two holders)";
-		}
 		return NodeErrors.isUnsupported(reply) ? "Grant +wait" : "Allow WAIT in the proxy";
 	}
 

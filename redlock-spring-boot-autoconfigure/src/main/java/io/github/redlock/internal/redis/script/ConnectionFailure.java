@@ -16,14 +16,14 @@ import io.github.redlock.internal.core.node.Vote;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.NestedExceptionUtils;
-import org.springframework.data.redis.RedisConnectionFailureException;
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.util.StringUtils;
 
 /**
  * A failed connection, with a message that names the underlying problem. The drivers wrap
  * that problem in several generic exceptions, or attach it as a suppressed exception.
  */
-public final class ConnectionFailure extends RedisConnectionFailureException {
+public final class ConnectionFailure extends DataAccessResourceFailureException {
 
 	private static final long serialVersionUID = 1L;
 

@@ -11,9 +11,8 @@ import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
-import org.springframework.data.redis.RedisConnectionFailureException;
-import org.springframework.data.redis.connection.RedisScriptingCommands;
 
 /**
  * One {@code EVAL} or {@code EVALSHA} command. An invocation runs either a single call,
@@ -145,22 +144,12 @@ public final class Invocation {
 			parts.subList(1, parts.size()).forEach((part) -> replies.add(errorOrValue(part)));
 			return replies;
 		}
-		return split(new RedisConnectionFailureException("Unexpected reply from Redis: " + reply));
+		return split(new DataAccessResourceFailureException("Unexpected reply from Redis: " + reply));
 	}
 
 	private static @Nullable Object errorOrValue(@Nullable Object reply) {
 		return (reply instanceof List<?> fields && fields.size() == 2 && QueryCall.text(fields.get(0)).equals("ERROR"))
 				? new InvalidDataAccessApiUsageException(QueryCall.text(fields.get(1))) : reply;
-	}
-
-	/** Run the script through Spring Data Redis and return the reply. */
-	public @Nullable Object execute(RedisScriptingCommands commands) {
-		List<String> all = keys();
-		int keys = all.size();
-		all.addAll(arguments());
-		return this.withSource
-				? commands.eval(LockKeys.bytes(this.script.text()), this.script.returnType(), keys, LockKeys.bytes(all))
-				: commands.evalSha(this.script.sha(), this.script.returnType(), keys, LockKeys.bytes(all));
 	}
 
 }

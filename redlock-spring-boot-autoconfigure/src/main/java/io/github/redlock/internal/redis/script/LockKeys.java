@@ -10,16 +10,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-import org.springframework.data.redis.connection.ClusterSlotHashUtil;
-
 /**
  * The names of the Redis keys and channels. Lock keys are compatible with other Redlock
  * clients; all other names are specific to this library.
  * <p>
  * Resources in the same Redis Cluster hash slot share a fencing counter, so a node has at
- * most {@value ClusterSlotHashUtil#SLOT_COUNT} counters per prefix. If the prefix
- * contains a hash tag, all keys are in one slot, and the counter is selected by the hash
- * slot of the resource name without the prefix.
+ * most {@value Slots#COUNT} counters per prefix. If the prefix contains a hash tag, all
+ * keys are in one slot, and the counter is selected by the hash slot of the resource name
+ * without the prefix.
  */
 public final class LockKeys {
 
@@ -88,7 +86,7 @@ public final class LockKeys {
 	}
 
 	private int slot(String resource) {
-		return ClusterSlotHashUtil.calculateSlot(bytes((this.prefix.indexOf('{') >= 0) ? resource : lockKey(resource)));
+		return Slots.of((this.prefix.indexOf('{') >= 0) ? resource : lockKey(resource));
 	}
 
 	/** Return the keys of a lock request in the order that {@code batch.lua} expects. */
@@ -150,12 +148,12 @@ public final class LockKeys {
 	 */
 	private static final class Tags {
 
-		private static final int[] BY_SLOT = new int[ClusterSlotHashUtil.SLOT_COUNT];
+		private static final int[] BY_SLOT = new int[Slots.COUNT];
 
 		static {
 			int missing = BY_SLOT.length;
 			for (int number = 1; missing > 0; number++) {
-				int slot = ClusterSlotHashUtil.calculateSlot(Integer.toString(number));
+				int slot = Slots.of(Integer.toString(number));
 				if (BY_SLOT[slot] == 0) {
 					BY_SLOT[slot] = number;
 					missing--;

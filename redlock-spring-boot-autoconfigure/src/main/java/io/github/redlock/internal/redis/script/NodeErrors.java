@@ -18,18 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.NonTransientDataAccessResourceException;
-import org.springframework.dao.QueryTimeoutException;
-import org.springframework.data.redis.RedisConnectionFailureException;
 
 /** Classifies the errors of Redis servers and drivers. */
 public final class NodeErrors {
-
-	/**
-	 * Matches the messages that Lettuce uses for a closed connection. Lettuce has no
-	 * dedicated exception type for these failures.
-	 */
-	private static final Pattern LETTUCE_NOT_CONNECTED = Pattern
-		.compile("^(Currently not connected|Connection (is closed|closed|disconnected))");
 
 	private static final Pattern NO_SCRIPT = Pattern.compile("NOSCRIPT");
 
@@ -62,8 +53,7 @@ public final class NodeErrors {
 	/** Return whether a reply shows that a command is denied or not available. */
 	public static boolean isUnsupported(@Nullable Object reply) {
 		ServerError known = (reply instanceof Throwable error) ? ServerError.of(error) : null;
-		return known == ServerError.NOPERM || known == ServerError.UNKNOWN_COMMAND
-				|| reply instanceof UnsupportedOperationException;
+		return known == ServerError.NOPERM || known == ServerError.UNKNOWN_COMMAND;
 	}
 
 	/**
@@ -104,9 +94,8 @@ public final class NodeErrors {
 	 * instead of throwing an exception.
 	 */
 	static boolean isConnectionLost(Throwable error) {
-		return matches(error, LETTUCE_NOT_CONNECTED) || anyCause(error,
-				(cause) -> cause instanceof IOException || cause instanceof RedisConnectionFailureException
-						|| cause instanceof QueryTimeoutException || cause instanceof TimeoutException);
+		return anyCause(error, (cause) -> cause instanceof IOException
+				|| cause instanceof DataAccessResourceFailureException || cause instanceof TimeoutException);
 	}
 
 	/**

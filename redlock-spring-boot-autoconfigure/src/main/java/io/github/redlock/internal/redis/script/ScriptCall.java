@@ -11,8 +11,6 @@ import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.core.node.Vote;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.data.redis.connection.ClusterSlotHashUtil;
-
 /**
  * One request to one node, which a script runs as part of an {@link Invocation}. Each
  * call receives exactly one outcome, through either {@link #complete} or {@link #fail}.
@@ -105,7 +103,7 @@ public abstract class ScriptCall {
 
 	/** Return the Redis Cluster hash slot of the keys. */
 	public int slot() {
-		return ClusterSlotHashUtil.calculateSlot(LockKeys.bytes(keys().get(0)));
+		return Slots.of(keys().get(0));
 	}
 
 }

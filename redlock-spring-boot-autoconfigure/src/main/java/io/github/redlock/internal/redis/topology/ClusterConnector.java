@@ -161,7 +161,7 @@ public final class ClusterConnector {
 	}
 
 	private static Stream<Address> seeds(ConnectionSource settings) {
-		return Objects.requireNonNull(settings.cluster()).getClusterNodes().stream().map(Address::of);
+		return Objects.requireNonNull(settings.cluster()).seeds().stream();
 	}
 
 	/** Vary the order, so that a server with an outdated view is not asked every time. */

@@ -13,9 +13,9 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
+import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.internal.redis.driver.NodeConnection;
-
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import io.github.redlock.internal.redis.driver.Servers;
 
 /**
  * Bypasses an outdated entry in the JVM's DNS cache. The JVM keeps an address for 30
@@ -32,14 +32,12 @@ public final class DnsCacheBypass {
 
 	/** Return the settings with which a standalone server is reached now. May block. */
 	public static NodeConnection withCurrentAddress(NodeConnection node) {
-		if (!(node.servers() instanceof RedisStandaloneConfiguration configured)) {
+		if (!(node.servers() instanceof Servers.Standalone configured)) {
 			return node;
 		}
-		RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(
-				currentSpelling(node.host(), DnsCacheBypass::resolve), node.port());
-		server.setDatabase(configured.getDatabase());
-		server.setUsername(configured.getUsername());
-		server.setPassword(configured.getPassword());
+		Servers server = new Servers.Standalone(
+				new Address(currentSpelling(node.host(), DnsCacheBypass::resolve), node.port()), configured.database(),
+				configured.credentials());
 		return new NodeConnection(node.name(), node.host(), node.port(), server, node.sslBundle(),
 				node.waitForReplicas());
 	}

@@ -17,12 +17,9 @@ import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.Purpose;
 import io.github.redlock.internal.redis.driver.ServerName;
+import io.github.redlock.internal.redis.driver.Servers;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
 import org.slf4j.Logger;
-
-import org.springframework.data.redis.connection.RedisConfiguration.WithAuthentication;
-import org.springframework.data.redis.connection.RedisSentinelConfiguration;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 
 /**
  * Opens connections to one node. With Jedis and Lettuce, every connection leads to a
@@ -67,19 +64,11 @@ public record NodeConnector(String node, Supplier<ConnectionSource> sources, Dur
 	 * {@link ServerName}
 	 */
 	DriverConnection openServer(ConnectionSource settings, Address address, Stream<String> names, Purpose purpose) {
-		RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(address.host(), address.port());
-		RedisSentinelConfiguration sentinels = settings.sentinels();
-		if (sentinels != null && purpose == Purpose.DISCOVERY) {
-			server.setUsername(sentinels.getSentinelUsername());
-			server.setPassword(sentinels.getSentinelPassword());
-		}
-		else {
-			WithAuthentication configured = (sentinels != null) ? sentinels
-					: Objects.requireNonNull(settings.cluster());
-			server.setUsername(configured.getUsername());
-			server.setPassword(configured.getPassword());
-			server.setDatabase((sentinels != null) ? sentinels.getDatabase() : 0);
-		}
+		Servers.Sentinel sentinels = settings.sentinels();
+		Servers configured = (sentinels != null) ? sentinels : Objects.requireNonNull(settings.cluster());
+		Servers.Standalone server = (sentinels != null && purpose == Purpose.DISCOVERY)
+				? new Servers.Standalone(address, 0, sentinels.sentinelCredentials())
+				: new Servers.Standalone(address, configured.database(), configured.credentials());
 		ServerName name = ServerName.of(address, names).orElse(null);
 		try {
 			return open(settings.forServer(server, name, purpose, this.connectTimeout), purpose);

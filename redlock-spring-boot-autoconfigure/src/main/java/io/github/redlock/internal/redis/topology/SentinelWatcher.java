@@ -25,8 +25,6 @@ import io.github.redlock.internal.redis.script.QueryCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-import org.springframework.data.redis.connection.NamedNode;
-
 /**
  * Asks the Sentinels for the address of the master, and then polls them for as long as
  * one connection to that master is open. This is necessary because the former master
@@ -63,8 +61,7 @@ final class SentinelWatcher implements DriverConnection.Watcher {
 	SentinelWatcher(NodeConnector connector, ConnectionSource settings, SentinelAgreement agreement) {
 		this.connector = connector;
 		this.agreement = agreement;
-		NamedNode master = Objects.requireNonNull(Objects.requireNonNull(settings.sentinels()).getMaster());
-		this.masterName = Objects.requireNonNull(master.getName());
+		this.masterName = Objects.requireNonNull(settings.sentinels()).master();
 		this.sentinels = sentinels(settings);
 	}
 
@@ -103,12 +100,7 @@ final class SentinelWatcher implements DriverConnection.Watcher {
 	}
 
 	private static List<Address> sentinels(ConnectionSource settings) {
-		return Objects.requireNonNull(settings.sentinels())
-			.getSentinels()
-			.stream()
-			.map(Address::of)
-			.distinct()
-			.toList();
+		return Objects.requireNonNull(settings.sentinels()).sentinels().stream().distinct().toList();
 	}
 
 	private Address askForMaster(Address sentinel) {

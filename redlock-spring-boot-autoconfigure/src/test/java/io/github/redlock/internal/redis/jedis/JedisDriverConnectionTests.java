@@ -56,7 +56,7 @@ class JedisDriverConnectionTests {
 	private Supplier<List<?>> sendPing() {
 		Jedis jedis = mock();
 		given(jedis.getConnection()).willReturn(this.socket);
-		DriverConnection connection = new JedisDriverConnection("node", jedis, jedis::close, jedis::close);
+		DriverConnection connection = new JedisDriverConnection("node", jedis, jedis::close);
 		Invocation ping = Invocation.withSource(new QueryCall(LockScript.PING, List.of()));
 		return connection.send(List.of(ping), null);
 	}

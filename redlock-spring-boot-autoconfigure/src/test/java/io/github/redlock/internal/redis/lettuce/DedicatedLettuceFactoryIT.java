@@ -19,6 +19,8 @@ import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.NodeConnection;
 import io.github.redlock.internal.redis.driver.Purpose;
+import io.github.redlock.internal.redis.driver.Servers;
+import io.github.redlock.internal.redis.driver.SpringDataServers;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
 import io.github.redlock.support.AutoCloseExtension;
 import io.github.redlock.support.RedisServer;
@@ -123,14 +125,7 @@ class DedicatedLettuceFactoryIT {
 		DriverConnection connection = connect(origin, (settings) -> settings.clientOptions(options));
 		this.server.kill();
 		await().until(connection::isStale);
-		assertThatThrownBy(() -> connection.query("INFO")).hasStackTraceContaining("Commands are rejected");
-	}
-
-	@ParameterizedTest
-	@EnumSource
-	void optionsOfApplicationDoNotEnableReconnection(Origin origin) {
-		assertThat(connect(origin, (settings) -> settings.clientOptions(ClientOptions.create())).reconnectsSilently())
-			.isFalse();
+		assertThatThrownBy(() -> connection.query("INFO")).hasMessageContaining("closed");
 	}
 
 	@ParameterizedTest
@@ -192,9 +187,9 @@ class DedicatedLettuceFactoryIT {
 				LettuceClientConfigurationBuilder settings = LettuceClientConfiguration.builder();
 				customizer.accept(settings);
 				yield LettuceFactorySource
-					.shared(new LettuceConnectionFactory(node.servers(), settings.build()),
-							LettuceFactorySource::unwrap)
-					.forServer((RedisStandaloneConfiguration) node.servers(), null, Purpose.SCRIPTS, TIMEOUT);
+					.shared(new LettuceConnectionFactory(SpringDataServers.toSettings(node.servers()),
+							settings.build()))
+					.forServer((Servers.Standalone) node.servers(), null, Purpose.SCRIPTS, TIMEOUT);
 			}
 		};
 		this.opened.add(source::release);

@@ -37,15 +37,6 @@ class NodeErrorsTests {
 			.hasMessageContainingAll("separate annotation", "redlock.key-prefix={redlock}:");
 	}
 
-	/** Lettuce uses these messages for a closed connection. */
-	@ParameterizedTest
-	@ValueSource(strings = { "Currently not connected. Commands are rejected.", "Connection is closed",
-			"Connection disconnected" })
-	void closedConnectionIsReportedAsUnreachable(String message) {
-		Vote.Failed vote = NodeErrors.toVote(new RedisSystemException("driver", new IllegalStateException(message)));
-		assertThat(vote.reason()).isEqualTo(FailureReason.UNREACHABLE);
-	}
-
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void stoppedFactoryGetsNoAdviceAboutTls(boolean tls) {

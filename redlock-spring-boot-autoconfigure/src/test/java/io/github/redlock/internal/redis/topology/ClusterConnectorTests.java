@@ -16,13 +16,14 @@ import java.util.stream.Stream;
 import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.internal.redis.driver.DriverConnection;
+import io.github.redlock.internal.redis.driver.Servers;
+import io.github.redlock.internal.redis.driver.SpringDataServers;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.mockito.Mockito;
 
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -50,9 +51,9 @@ class ClusterConnectorTests {
 	@BeforeEach
 	void readFirstTopology() {
 		ConnectionSource settings = mock();
-		given(settings.cluster()).willReturn(new RedisClusterConfiguration(List.of("host:1")));
+		given(settings.cluster()).willReturn(SpringDataServers.from(new RedisClusterConfiguration(List.of("host:1"))));
 		given(settings.forServer(any(), any(), any(), any())).willAnswer((call) -> {
-			Address address = new Address("host", call.<RedisStandaloneConfiguration>getArgument(0).getPort());
+			Address address = new Address("host", call.<Servers.Standalone>getArgument(0).address().port());
 			DriverConnection server = Objects.requireNonNull(this.servers.get(address), "The server is down");
 			return mock(ConnectionSource.class, (open) -> server);
 		});

@@ -9,9 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
+import io.github.redlock.internal.redis.StubConnection;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.internal.redis.driver.DriverConnection;
-import io.github.redlock.internal.redis.driver.SpringDataConnection;
+import io.github.redlock.internal.redis.driver.SpringDataServers;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +45,8 @@ class SentinelConnectorTests {
 	void nameMaster() {
 		given(this.sentinel.query("SENTINEL", "get-master-addr-by-name", "main")).willReturn(List.of("127.0.0.1", "2"))
 			.willThrow(new IllegalStateException("reset"));
-		given(this.settings.sentinels()).willReturn(new RedisSentinelConfiguration("main", Set.of("127.0.0.1:1")));
+		given(this.settings.sentinels())
+			.willReturn(SpringDataServers.from(new RedisSentinelConfiguration("main", Set.of("127.0.0.1:1"))));
 		given(this.settings.forServer(any(), any(), any(), any())).willReturn(this.settings, this.master,
 				this.settings);
 		given(this.settings.open(any(), any(), any())).willReturn(this.sentinel);
@@ -60,8 +62,7 @@ class SentinelConnectorTests {
 
 	@Test
 	void dropsFailedConnectionToSentinelButKeepsMaster() {
-		DriverConnection opened = new SpringDataConnection(mock(), () -> {
-		});
+		DriverConnection opened = new StubConnection();
 		given(this.master.open(any(), any(), any())).willReturn(opened);
 		try (DriverConnection connection = this.connector.openForScripts()) {
 			await().untilAsserted(() -> verify(this.sentinel, atLeastOnce()).close());

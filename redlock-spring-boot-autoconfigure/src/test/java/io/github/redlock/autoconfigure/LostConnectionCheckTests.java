@@ -24,12 +24,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
 /**
- * Tests the decision of {@link DisplacedJedisCheck}. The compatibility tests show it with
+ * Tests the decision of {@link LostConnectionCheck}. The compatibility tests show it with
  * real dependencies, and so check the names of Spring Boot's beans.
  */
-class DisplacedJedisCheckTests {
+class LostConnectionCheckTests {
 
 	private static final String POOL = "org.apache.commons.pool2";
+
+	private static final String SPRING_DATA = "org.springframework.data.";
 
 	private final ApplicationContextRunner slice = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
@@ -87,6 +89,31 @@ class DisplacedJedisCheckTests {
 		assertThat(warnings(caching(this.plain).withPropertyValues("spring.data.redis=" + value))).isEmpty();
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "host=a", "password=secret" })
+	void rejectsCachesThatLackSpringDataRedisOnSpringBoot3(String setting) {
+		caching(onSpringBoot3Without(SPRING_DATA)).withPropertyValues("spring.data.redis." + setting)
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContaining("Caches would not be stored in Redis")
+				.isInstanceOfSatisfying(RedlockConfigurationException.class,
+						(ex) -> assertThat(ex.getAction()).contains("spring-boot-starter-data-redis")));
+	}
+
+	@Test
+	void ignoresApplicationThatNeedsNoSpringDataRedis() {
+		ApplicationContextRunner lean = onSpringBoot3Without(SPRING_DATA);
+		assertThat(List.of(addressed(lean), caching(lean),
+				caching(lean).withPropertyValues("spring.data.redis.repositories.enabled=false"),
+				caching(addressed(lean)).withPropertyValues("spring.cache.type=simple"),
+				caching(addressed(onSpringBoot3Without(SPRING_DATA, POOL, "io.lettuce"))),
+				caching(addressed(this.slice.withClassLoader(new FilteredClassLoader(SPRING_DATA))))))
+			.allSatisfy((application) -> assertThat(warnings(application)).isEmpty());
+	}
+
+	private ApplicationContextRunner onSpringBoot3Without(String... packages) {
+		return this.slice.withClassLoader(new StubClassLoader(LostConnectionCheck.BOOT_3_REDIS, packages));
+	}
+
 	private static ApplicationContextRunner addressed(ApplicationContextRunner runner) {
 		return runner.withPropertyValues("spring.data.redis.host=redis");
 	}
@@ -103,7 +130,7 @@ class DisplacedJedisCheckTests {
 	}
 
 	private static List<String> warnings(ApplicationContextRunner runner) {
-		return LogCapture.during(DisplacedJedisCheck.class.getName(), Level.WARN,
+		return LogCapture.during(LostConnectionCheck.class.getName(), Level.WARN,
 				() -> runner.run((context) -> assertThat(context).hasNotFailed()));
 	}
 
