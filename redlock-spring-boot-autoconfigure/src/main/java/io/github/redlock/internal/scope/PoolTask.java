@@ -30,7 +30,11 @@ import io.github.redlock.internal.core.options.MessageValues;
  * tasks on the stack. Only a worker pays for reading its stack, and at most once for each
  * instance of this class. An instance belongs to one call, and is not thread-safe.
  */
-final class PoolTask {
+public final class PoolTask {
+
+	/** The last sentence of each refusal. */
+	public static final String REMEDY = "Run such tasks on an executor of your own, such as a ThreadPoolTaskExecutor,"
+			+ " instead of the common pool or a parallel stream";
 
 	private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
@@ -38,6 +42,9 @@ final class PoolTask {
 	private static final Set<String> DIRECT_CALLS = Set.of("invoke", "quietlyInvoke", "invokeAll");
 
 	private int depth = -1;
+
+	PoolTask() {
+	}
 
 	static boolean isOnWorker() {
 		return Thread.currentThread() instanceof ForkJoinWorkerThread;
@@ -53,7 +60,7 @@ final class PoolTask {
 		return scope.taskDepth() == depth();
 	}
 
-	private int depth() {
+	int depth() {
 		if (this.depth < 0) {
 			this.depth = isOnWorker() ? countTasks(STACK.walk((frames) -> frames.toList())) : 0;
 		}
@@ -101,8 +108,7 @@ final class PoolTask {
 		return lock.orElseThrow(() -> LockNotAcquiredException
 			.of(claim.resources(), Reason.HELD, List.of(), "Could not lock " + MessageValues.format(claim.resources())
 					+ ": a ForkJoinPool has started this task on the thread of a waiting holder, which cannot release"
-					+ " its lock until this task ends. Run such tasks on an executor of your own, such as a"
-					+ " ThreadPoolTaskExecutor, instead of the common pool or a parallel stream", null, null));
+					+ " its lock until this task ends. " + REMEDY, null, null));
 	}
 
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -27,6 +28,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
 import io.github.redlock.test.InMemoryLocks;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -38,6 +40,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -255,6 +267,82 @@ class PoolTaskTests {
 			inOtherTask(() -> this.service.run(() -> this.service.run(call("task"))));
 		});
 		assertThat(this.calls).containsExactly("holder", "task");
+	}
+
+	private static TransactionTemplate transaction(Propagation propagation, PlatformTransactionManager manager) {
+		return new TransactionTemplate(manager, new DefaultTransactionDefinition(propagation.value()));
+	}
+
+	private void withTransactions(BiConsumer<TransactionTemplate, TransactionTemplate> test) {
+		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class))
+			.withBean(Redlock.class, () -> this.redlock)
+			.withBean(Transactions.class)
+			.run((context) -> onPool(
+					() -> test.accept(transaction(Propagation.REQUIRED, context.getBean(Transactions.class)),
+							transaction(Propagation.REQUIRES_NEW, context.getBean(Transactions.class)))));
+	}
+
+	@Test
+	void refusesTaskWhileTransactionKeepsLock() {
+		withTransactions((required, separate) -> required.executeWithoutResult((holder) -> {
+			this.service.run(call("read"));
+			inOtherTask(() -> {
+				assertRefused(() -> this.service.run(call("joined")));
+				separate.executeWithoutResult((own) -> assertRefused(() -> this.service.run(call("separate"))));
+			});
+			this.service.run(call("write"));
+		}));
+		assertThat(this.calls).containsExactly("read", "write");
+	}
+
+	/** The call would return, and then be undone by the failure of any other task. */
+	@Test
+	void refusesFreeLockInTransactionOfOtherTask() {
+		withTransactions((required, separate) -> required.executeWithoutResult((other) -> inOtherTask(() -> {
+			assertThatIllegalStateException().isThrownBy(() -> this.service.runOrSkip(call("joined")))
+				.withMessageContainingAll("[a]", "transaction", "executor of your own");
+			separate.executeWithoutResult((own) -> this.service.run(call("separate")));
+			this.redlock.run("b", READ, (handle) -> this.calls.add("reader"));
+		})));
+		assertThat(this.calls).containsExactly("separate", "reader");
+	}
+
+	/** Has transactions without any resource. */
+	static class Transactions extends AbstractPlatformTransactionManager {
+
+		private static final long serialVersionUID = 1L;
+
+		@Override
+		protected Object doGetTransaction() {
+			return TransactionSynchronizationManager.isActualTransactionActive();
+		}
+
+		@Override
+		protected boolean isExistingTransaction(Object transaction) {
+			return (Boolean) transaction;
+		}
+
+		@Override
+		protected Object doSuspend(Object transaction) {
+			return transaction;
+		}
+
+		@Override
+		protected void doResume(Object transaction, Object suspended) {
+		}
+
+		@Override
+		protected void doBegin(Object transaction, TransactionDefinition definition) {
+		}
+
+		@Override
+		protected void doCommit(DefaultTransactionStatus status) {
+		}
+
+		@Override
+		protected void doRollback(DefaultTransactionStatus status) {
+		}
+
 	}
 
 	enum Form {
