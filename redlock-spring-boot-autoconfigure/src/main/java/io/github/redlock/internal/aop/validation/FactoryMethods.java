@@ -7,9 +7,12 @@ package io.github.redlock.internal.aop.validation;
 
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.github.redlock.internal.aop.key.MethodDescription;
 
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
@@ -23,6 +26,10 @@ final class FactoryMethods {
 	private static final List<String> RUNNERS = List.of("org.springframework.boot.ApplicationRunner",
 			"org.springframework.boot.CommandLineRunner");
 
+	/** An ordinary class can also implement these, but a lambda has no other work. */
+	private static final List<Class<?>> INITIALIZERS = List.of(InitializingBean.class,
+			SmartInitializingSingleton.class);
+
 	private FactoryMethods() {
 	}
 
@@ -35,8 +42,13 @@ final class FactoryMethods {
 		}
 	}
 
-	private static boolean isRunnerOrFunction(Class<?> type) {
+	private static boolean isFunction(Class<?> type) {
 		return type.isAnnotationPresent(FunctionalInterface.class)
+				|| Stream.of(type.getInterfaces()).anyMatch(FactoryMethods::isFunction);
+	}
+
+	private static boolean isRunnerOrFunction(Class<?> type) {
+		return INITIALIZERS.contains(type) || (type.isInterface() && isFunction(type))
 				|| type.getPackageName().equals("kotlin.jvm.functions")
 				|| ClassUtils.getAllInterfacesForClassAsSet(type)
 					.stream()

@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.aop.validation;
 
+import java.util.List;
 import java.util.function.Consumer;
 
 import io.github.redlock.Redlock;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.CommandLineRunner;
@@ -34,7 +36,8 @@ class FactoryMethodsTests {
 		.withBean(Redlock.class, () -> InMemoryLocks.create().getRedlock());
 
 	@ParameterizedTest
-	@ValueSource(classes = { OfRunner.class, OfRunnerClass.class, OfFunction.class, OfKotlinFunction.class })
+	@ValueSource(classes = { OfRunner.class, OfRunnerClass.class, OfFunction.class, OfKotlinFunction.class,
+			OfOwnRunner.class, OfInitializer.class })
 	void rejectsBeanMethodThatReturnsRunnerOrFunction(Class<?> configuration) {
 		this.runner.withUserConfiguration(configuration)
 			.run((context) -> assertThat(context).getFailure()
@@ -85,6 +88,30 @@ class FactoryMethodsTests {
 		@DistributedLock
 		public Function1<String, Integer> work() {
 			return String::length;
+		}
+
+	}
+
+	interface OwnRunner extends CommandLineRunner {
+
+	}
+
+	static class OfOwnRunner {
+
+		@Bean
+		@DistributedLock
+		public OwnRunner work() {
+			return List::of;
+		}
+
+	}
+
+	static class OfInitializer {
+
+		@Bean
+		@DistributedLock
+		public InitializingBean work() {
+			return List::of;
 		}
 
 	}
