@@ -29,6 +29,7 @@ import org.springframework.asm.Type;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
 
 /** The methods of all types of a bean, with their {@link SelfCalls} and their locks. */
 final class BeanMethods {
@@ -128,7 +129,9 @@ final class BeanMethods {
 					.isPresent();
 	}
 
-	/** Return the locks that the proxy acquires for a method. */
+	/**
+	 * Return the locks that the proxy acquires. A default name is that of the override.
+	 */
 	Set<DeclaredLock> locksOf(Body body) {
 		Method method = this.methods.get(body.id());
 		if (method == null || body.isGenerated() || body.is(Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC)) {
@@ -138,7 +141,8 @@ final class BeanMethods {
 				(id) -> LockAnnotations
 					.findEffective(method, isOverridden(body) ? method.getDeclaringClass() : this.beanClass)
 					.stream()
-					.flatMap((annotation) -> DeclaredLock.of(annotation.synthesize(), method, this.placeholders))
+					.flatMap((annotation) -> DeclaredLock.of(annotation.synthesize(),
+							ClassUtils.getMostSpecificMethod(method, this.beanClass), this.placeholders))
 					.collect(Collectors.toSet()));
 	}
 

@@ -106,6 +106,11 @@ class SelfInvocationCheckTests {
 	}
 
 	@Test
+	void acceptsOverrideOfMethodWhoseLockHasDefaultName() {
+		assertThat(warnings(ExtendedPayments.class)).isEmpty();
+	}
+
+	@Test
 	void onlyWarnsAboutMethodsInheritedFromSpringOrJdk() {
 		assertThat(warnings(Poller.class)).flatMap(SelfInvocationCheckTests::callers).contains("pause");
 		assertThat(warnings(Parser.class)).flatMap(SelfInvocationCheckTests::callers).contains("resolveEntity");
@@ -627,6 +632,23 @@ class SelfInvocationCheckTests {
 
 		public void wrongSuper() {
 			super.locked();
+		}
+
+	}
+
+	static class Payments {
+
+		@DistributedLock
+		public void pay() {
+		}
+
+	}
+
+	static class ExtendedPayments extends Payments {
+
+		@Override
+		public void pay() {
+			super.pay();
 		}
 
 	}
