@@ -27,6 +27,9 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.task.TaskDecorator;
+import org.springframework.integration.channel.QueueChannel;
+import org.springframework.integration.endpoint.PollingConsumer;
+import org.springframework.messaging.support.GenericMessage;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
@@ -145,6 +148,22 @@ class UnreservedTasksTests {
 		runner(Job.class).run((context) -> {
 			context.getBean(TaskScheduler.class).schedule(takeTask(context), Instant.EPOCH);
 			assertThat(nextOutcome()).isEqualTo(RAN);
+		});
+	}
+
+	@Test
+	void runsManualCommandThatSpringIntegrationPolls() {
+		runner(Job.class).run((context) -> {
+			QueueChannel commands = new QueueChannel();
+			commands.send(new GenericMessage<>("run now"));
+			PollingConsumer poller = new PollingConsumer(commands, (command) -> context.getBean(Job.class).run());
+			poller.setBeanFactory(context.getBeanFactory());
+			poller.setTaskScheduler(context.getBean(TaskScheduler.class));
+			poller.setErrorHandler(this.outcomes::add);
+			poller.afterPropertiesSet();
+			poller.start();
+			assertThat(nextOutcome()).isEqualTo(RAN);
+			poller.stop();
 		});
 	}
 

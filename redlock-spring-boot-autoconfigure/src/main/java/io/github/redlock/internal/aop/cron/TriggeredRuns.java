@@ -7,6 +7,8 @@ package io.github.redlock.internal.aop.cron;
 
 import java.lang.StackWalker.StackFrame;
 import java.lang.reflect.Field;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 import io.github.redlock.internal.scope.ThreadScopes;
 import org.slf4j.Logger;
@@ -33,6 +35,9 @@ public final class TriggeredRuns implements TaskDecorator {
 
 	private static final String TRIGGER = "org.springframework.scheduling.concurrent.ReschedulingRunnable";
 
+	/** Its trigger only looks for messages, each of which can request a manual run. */
+	private static final String POLLER = "org.springframework.integration.endpoint.PollingConsumer";
+
 	private final TaskDecorator original;
 
 	private TriggeredRuns(TaskDecorator original) {
@@ -48,9 +53,9 @@ public final class TriggeredRuns implements TaskDecorator {
 	}
 
 	private static boolean isCalledByTrigger() {
-		return StackWalker.getInstance()
-			.walk((frames) -> frames.map(StackFrame::getClassName)
-				.anyMatch((name) -> name.equals(TRIGGER) || name.equals(Triggered.class.getName())));
+		Set<String> callers = StackWalker.getInstance()
+			.walk((frames) -> frames.map(StackFrame::getClassName).collect(Collectors.toSet()));
+		return (callers.contains(TRIGGER) || callers.contains(Triggered.class.getName())) && !callers.contains(POLLER);
 	}
 
 	/**
