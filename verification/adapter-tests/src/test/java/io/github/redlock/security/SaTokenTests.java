@@ -75,6 +75,12 @@ class SaTokenTests {
 		this.runner.withBean(ClosedAgain.class).run(failsWith("does not apply to the fallback"));
 	}
 
+	/** A JDK proxy shows Sa-Token the method of the interface. */
+	@Test
+	void rejectsFallbackOfOpenMethodWhoseInterfaceIsProtected() {
+		this.runner.withBean(OpenPrinter.class).run(failsWith("would run without the method's authorization"));
+	}
+
 	@Test
 	void rejectsFallbackThatIsDeclaredInOpenClass() {
 		this.runner.withBean(OpenFallback.class).run(failsWith("skips the fallback", "@SaIgnore"));
@@ -219,6 +225,17 @@ class SaTokenTests {
 		@DistributedLock
 		public void print() {
 		}
+
+	}
+
+	interface Printer {
+
+		@SaCheckRole("clerk")
+		void print();
+
+	}
+
+	static class OpenPrinter extends OpenMethod implements Printer {
 
 	}
 

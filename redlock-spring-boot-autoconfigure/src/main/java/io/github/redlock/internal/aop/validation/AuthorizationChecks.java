@@ -280,10 +280,22 @@ final class AuthorizationChecks {
 			return this.advisor.getPointcut().getMethodMatcher().matches(method, type);
 		}
 
-		/** Return whether this advisor lets every caller of a method pass. */
+		/**
+		 * Return whether this advisor lets every caller of a method pass. A JDK proxy
+		 * shows it the method of an interface instead of the implementation.
+		 */
 		boolean ignores(Method method, Class<?> type) {
-			Method implementation = AopUtils.getMostSpecificMethod(method, type);
-			return isIgnored(implementation) || isIgnored(implementation.getDeclaringClass());
+			return isOpen(AopUtils.getMostSpecificMethod(method, type))
+					&& ClassUtils.getAllInterfacesForClassAsSet(type)
+						.stream()
+						.flatMap((each) -> Stream.of(each.getMethods()))
+						.filter((declared) -> declared.getName().equals(method.getName()))
+						.allMatch((declared) -> isOpen(declared)
+								|| this.library.annotationsOn(declared, declared.getDeclaringClass()).isEmpty());
+		}
+
+		private boolean isOpen(Method method) {
+			return isIgnored(method) || isIgnored(method.getDeclaringClass());
 		}
 
 		private boolean isIgnored(AnnotatedElement element) {
