@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.WebApplicationType;
@@ -131,6 +132,20 @@ class ChildContextTests {
 
 		@Autowired
 		BooleanSupplier self;
+
+	}
+
+	static class ProbeFactory implements FactoryBean<BooleanSupplier> {
+
+		@Override
+		public BooleanSupplier getObject() {
+			return new Probe();
+		}
+
+		@Override
+		public Class<?> getObjectType() {
+			return BooleanSupplier.class;
+		}
 
 	}
 
@@ -282,6 +297,15 @@ class ChildContextTests {
 	void rejectsPrototypeThatChildHasAlreadyInjected() {
 		withChild((child) -> {
 			child.register(LaterBeans.class, PrototypeUser.class);
+			assertRejected(child::refresh);
+		});
+	}
+
+	@Test
+	void rejectsProductOfFactoryBeanThatChildHasAlreadyInjected() {
+		withChild((child) -> {
+			child.registerBean("prototype", ProbeFactory.class);
+			child.register(PrototypeUser.class);
 			assertRejected(child::refresh);
 		});
 	}

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.autoproxy.AbstractAutoProxyCreator;
 import org.springframework.aop.framework.autoproxy.InfrastructureAdvisorAutoProxyCreator;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
@@ -31,6 +32,9 @@ final class ChildContexts {
 				// Other advice, such as that of @Async, can hide the class of the bean.
 				unproxied.postProcessAfterInitialization(singleton, name);
 			}
+			else if (singleton instanceof FactoryBean<?> factory && factory.isSingleton() && isInjected(child, name)) {
+				unproxied.postProcessAfterInitialization(child.getBean(name), name);
+			}
 			else if (isInjectedPrototype(child, name) && !mayApplyAdvisorOfParent(child)) {
 				UnproxiedBeans.rejectIfAnnotated(child, name);
 			}
@@ -39,7 +43,11 @@ final class ChildContexts {
 
 	/** The bean factory no longer knows the instances of such a bean. */
 	private static boolean isInjectedPrototype(ConfigurableListableBeanFactory child, String name) {
-		return !child.getMergedBeanDefinition(name).isSingleton() && child.getDependentBeans(name).length > 0;
+		return !child.getMergedBeanDefinition(name).isSingleton() && isInjected(child, name);
+	}
+
+	private static boolean isInjected(ConfigurableListableBeanFactory child, String name) {
+		return child.getDependentBeans(name).length > 0;
 	}
 
 	/** The creator for infrastructure advisors ignores those of a parent context. */
