@@ -81,7 +81,7 @@ final class SharedFactory implements Supplier<ConnectionSource> {
 
 	private static FactorySource<?> sourceOf(Object factory, boolean proxied) {
 		FactorySource<?> source = (factory instanceof LettuceConnectionFactory lettuce)
-				? LettuceFactorySource.shared(lettuce)
+				? LettuceFactorySource.shared(lettuce, proxied)
 				: (factory instanceof JedisConnectionFactory jedis) ? JedisFactorySource.shared(jedis, proxied) : null;
 		Optional<String> obstacle = (source != null) ? source.obstacle()
 				: Optional.of("it is neither a Jedis or Lettuce factory nor a Spring proxy of one");

@@ -52,7 +52,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.data.redis.RedisConnectionFailureException;
+import org.springframework.dao.DataAccessResourceFailureException;
 
 import static io.github.redlock.autoconfigure.TestConnections.trustBundle;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -240,7 +240,7 @@ class RotatedCredentialsIT {
 				administrator.configSet("tls-ca-cert-file", tls().certificateFile(after).toString());
 				killConnections(administrator);
 				assertThatExceptionOfType(NoQuorumException.class).isThrownBy(() -> redlock.acquire("a", TTL))
-					.withCauseInstanceOf(RedisConnectionFailureException.class);
+					.withCauseInstanceOf(DataAccessResourceFailureException.class);
 				Files.move(tls().keyFile(after), file, StandardCopyOption.ATOMIC_MOVE);
 				assertCanLock(redlock);
 				assertSubscribesAs(redlock, administrator, "default");

@@ -227,9 +227,10 @@ class SharedFactoryNodeIT {
 	@ParameterizedTest
 	@EnumSource
 	void followsProxyToItsNextTarget(Driver driver) throws Exception {
-		RedisConnectionFactory first = driver
-			.connect(new RedisStandaloneConfiguration(HOST, this.opened.add(new RedisServer()).port()));
-		RedisConnectionFactory next = driver.connect(withUser(plaintext()));
+		RedisStandaloneConfiguration settings = withUser(plaintext());
+		settings.setDatabase(DATABASE);
+		RedisConnectionFactory first = driver.connect(withUser(plaintext()));
+		RedisConnectionFactory next = driver.connect(settings);
 		this.opened.add(((DisposableBean) next)::destroy);
 		HotSwappableTargetSource target = new HotSwappableTargetSource(first);
 		Redlock redlock = this.opened
@@ -237,7 +238,27 @@ class SharedFactoryNodeIT {
 		redlock.acquire("a", WAITING).close();
 		target.swap(next);
 		((DisposableBean) first).destroy();
-		assertLocksOn(this.server, this.server.port(), 0, redlock);
+		assertLocksOn(this.server, this.server.port(), DATABASE, redlock);
+	}
+
+	@Test
+	void followsProxyOfSentinelFactoryToItsNextDatabase() {
+		String sentinel = startSentinel();
+		List<LettuceConnectionFactory> factories = Stream.of(0, DATABASE).map((database) -> {
+			var settings = withUser(new RedisSentinelConfiguration(RedisSentinel.MASTER, Set.of(sentinel)));
+			settings.setDatabase(database);
+			LettuceConnectionFactory factory = new LettuceConnectionFactory(settings);
+			factory.start();
+			this.opened.add(factory::destroy);
+			return factory;
+		}).toList();
+		HotSwappableTargetSource target = new HotSwappableTargetSource(factories.get(0));
+		Redlock redlock = this.opened
+			.add(Redlock.builder().node("shared", ProxyFactory.getProxy(RedisConnectionFactory.class, target)).build());
+		redlock.acquire("a", WAITING).close();
+		target.swap(factories.get(1));
+		factories.get(0).stop();
+		assertLocksOn(this.server, this.server.port(), DATABASE, redlock);
 	}
 
 	@Test

@@ -123,6 +123,23 @@ class SharedFactoryTests {
 	}
 
 	@Test
+	void refusesJedisSubclassWhoseGetterDiffersFromItsSettings() {
+		assertThat(refusal(new JedisConnectionFactory(this.server) {
+
+			@Override
+			public boolean isUseUnifiedJedis() {
+				return false;
+			}
+
+			@Override
+			public int getDatabase() {
+				return 7;
+			}
+
+		})).contains("database: 7");
+	}
+
+	@Test
 	void acceptsProxyOfProxyAndFactoryThatReadsFromReplicas() {
 		LettuceConnectionFactory factory = started(new LettuceConnectionFactory(this.server,
 				LettucePoolingClientConfiguration.builder().readFrom(ReadFrom.REPLICA).build()));

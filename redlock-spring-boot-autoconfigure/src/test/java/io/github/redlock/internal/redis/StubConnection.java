@@ -26,6 +26,11 @@ public class StubConnection extends DriverConnection {
 	}
 
 	@Override
+	public boolean canSendAhead() {
+		return false;
+	}
+
+	@Override
 	public Object info() {
 		return List.of();
 	}

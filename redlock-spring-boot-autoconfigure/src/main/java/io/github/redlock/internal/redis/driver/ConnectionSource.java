@@ -6,6 +6,7 @@
 package io.github.redlock.internal.redis.driver;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,11 @@ public abstract class ConnectionSource {
 	 */
 	public abstract ConnectionSource forServer(Servers.Standalone server, @Nullable ServerName name, Purpose purpose,
 			Duration connectTimeout);
+
+	/** Return a check of whether other settings have replaced these since this call. */
+	public BooleanSupplier watchReplacement() {
+		return () -> false;
+	}
 
 	/** Free the resources of this source. This method does not throw. */
 	public void release() {

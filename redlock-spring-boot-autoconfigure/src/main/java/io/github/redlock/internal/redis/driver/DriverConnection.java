@@ -7,6 +7,7 @@ package io.github.redlock.internal.redis.driver;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.core.concurrent.BackgroundLogger;
@@ -32,6 +33,8 @@ public abstract class DriverConnection implements AutoCloseable {
 
 	private volatile @Nullable Watcher watcher;
 
+	private volatile BooleanSupplier replaced = () -> false;
+
 	protected DriverConnection(Runnable disconnect, Runnable onClose) {
 		this.disconnect = disconnect;
 		this.onClose = onClose;
@@ -50,7 +53,7 @@ public abstract class DriverConnection implements AutoCloseable {
 	 * replies to earlier scripts. This method does not block.
 	 */
 	public boolean canSendAhead() {
-		return false;
+		return !isStale();
 	}
 
 	/**
@@ -68,7 +71,14 @@ public abstract class DriverConnection implements AutoCloseable {
 	 */
 	public boolean isStale() {
 		Watcher current = this.watcher;
-		return current != null && current.isOutdated();
+		return (current != null && current.isOutdated()) || this.replaced.getAsBoolean();
+	}
+
+	/**
+	 * Become stale after a {@linkplain ConnectionSource#watchReplacement replacement}.
+	 */
+	public void staleAfter(BooleanSupplier replacement) {
+		this.replaced = replacement;
 	}
 
 	/**

@@ -7,12 +7,14 @@ package io.github.redlock.internal.redis.driver;
 
 import java.lang.reflect.Method;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import org.slf4j.Logger;
 
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.Lifecycle;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -24,7 +26,7 @@ import org.springframework.util.ReflectionUtils;
  *
  * @param <F> the type of the factory
  */
-public abstract class FactorySource<F extends RedisConnectionFactory> extends ConnectionSource {
+public abstract class FactorySource<F extends RedisConnectionFactory & Lifecycle> extends ConnectionSource {
 
 	private static final Logger logger = BackgroundLogger.of(FactorySource.class);
 
@@ -32,7 +34,14 @@ public abstract class FactorySource<F extends RedisConnectionFactory> extends Co
 
 	private final boolean dedicated;
 
-	protected FactorySource(F factory, boolean dedicated) {
+	private final boolean replaceable;
+
+	/**
+	 * Create a source.
+	 * @param replaceable whether another factory takes over once this one has stopped
+	 */
+	protected FactorySource(F factory, boolean dedicated, boolean replaceable) {
+		this.replaceable = replaceable;
 		this.factory = factory;
 		this.dedicated = dedicated;
 	}
@@ -69,6 +78,12 @@ public abstract class FactorySource<F extends RedisConnectionFactory> extends Co
 
 	/** Return the settings of the factory, which a subclass may ignore. */
 	public abstract Servers servers();
+
+	@Override
+	public BooleanSupplier watchReplacement() {
+		return (this.replaceable && this.factory.isRunning()) ? () -> !this.factory.isRunning()
+				: super.watchReplacement();
+	}
 
 	@Override
 	public void release() {

@@ -122,11 +122,6 @@ final class JedisDriverConnection extends DriverConnection {
 	}
 
 	@Override
-	public boolean canSendAhead() {
-		return !isStale();
-	}
-
-	@Override
 	public Supplier<List<?>> send(List<Invocation> batch, @Nullable Wait wait) {
 		Connection socket = requireIntact(this.socket);
 		for (Invocation invocation : batch) {

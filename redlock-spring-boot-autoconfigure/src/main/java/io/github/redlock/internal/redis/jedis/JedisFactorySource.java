@@ -32,20 +32,14 @@ public final class JedisFactorySource extends FactorySource<JedisConnectionFacto
 
 	private static final Logger logger = BackgroundLogger.of(JedisFactorySource.class);
 
-	private final boolean replaceable;
-
 	@GuardedBy("this")
 	private @Nullable RedisClientSockets sockets;
 
 	private JedisFactorySource(JedisConnectionFactory factory, boolean dedicated, boolean replaceable) {
-		super(factory, dedicated);
-		this.replaceable = replaceable;
+		super(factory, dedicated, replaceable);
 	}
 
-	/**
-	 * Use a started factory that belongs to the application.
-	 * @param replaceable whether another factory takes over once this one has stopped
-	 */
+	/** Use a started factory that belongs to the application. */
 	public static FactorySource<?> shared(JedisConnectionFactory factory, boolean replaceable) {
 		if ((factory.isRedisSentinelAware() || factory.isRedisClusterAware())
 				&& JedisFactories.customizesClient(factory)) {
@@ -93,7 +87,8 @@ public final class JedisFactorySource extends FactorySource<JedisConnectionFacto
 
 	/** Return whether a copy of the factory's settings could connect differently. */
 	private boolean opensOwnWay() {
-		return overrides(JedisConnectionFactory.class, "getConnection|(fetch|create|postProcess).*");
+		return overrides(JedisConnectionFactory.class,
+				"get(Connection|Database|HostName|Password|Port)|isUseSsl|(fetch|create|postProcess).*");
 	}
 
 	@Override
@@ -109,13 +104,8 @@ public final class JedisFactorySource extends FactorySource<JedisConnectionFacto
 		if (opensOwnWay()) {
 			return RedisClientSockets.of(factory()).openUntilPoolCloses(node, readTimeout);
 		}
-		boolean running = factory().isRunning();
-		DriverConnection connection = JedisFactories.customizesClient(factory())
-				? customizedSockets().open(node, readTimeout) : openUnpooled(node, purpose, readTimeout);
-		if (this.replaceable && running) {
-			connection.watchWith(() -> !factory().isRunning());
-		}
-		return connection;
+		return JedisFactories.customizesClient(factory()) ? customizedSockets().open(node, readTimeout)
+				: openUnpooled(node, purpose, readTimeout);
 	}
 
 	/**

@@ -179,11 +179,6 @@ final class LettuceDriverConnection extends DriverConnection {
 	}
 
 	@Override
-	public boolean canSendAhead() {
-		return !isStale();
-	}
-
-	@Override
 	public Supplier<List<?>> send(List<Invocation> batch, @Nullable Wait wait) {
 		List<CompletableFuture<?>> sent = new ArrayList<>();
 		batch.forEach((invocation) -> sent.add(send(invocation).toCompletableFuture()));

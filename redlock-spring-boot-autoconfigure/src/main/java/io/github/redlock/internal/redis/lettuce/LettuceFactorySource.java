@@ -34,13 +34,13 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
  */
 public final class LettuceFactorySource extends FactorySource<LettuceConnectionFactory> {
 
-	private LettuceFactorySource(LettuceConnectionFactory factory, boolean dedicated) {
-		super(factory, dedicated);
+	private LettuceFactorySource(LettuceConnectionFactory factory, boolean dedicated, boolean replaceable) {
+		super(factory, dedicated, replaceable);
 	}
 
 	/** Use a started factory that belongs to the application. */
-	public static FactorySource<?> shared(LettuceConnectionFactory factory) {
-		return new LettuceFactorySource(factory, false);
+	public static FactorySource<?> shared(LettuceConnectionFactory factory, boolean replaceable) {
+		return new LettuceFactorySource(factory, false, replaceable);
 	}
 
 	/**
@@ -49,7 +49,7 @@ public final class LettuceFactorySource extends FactorySource<LettuceConnectionF
 	 * Sentinel or a Redis Cluster
 	 */
 	public static ConnectionSource dedicated(LettuceConnectionFactory factory) {
-		return new LettuceFactorySource(factory, true);
+		return new LettuceFactorySource(factory, true, false);
 	}
 
 	@Override

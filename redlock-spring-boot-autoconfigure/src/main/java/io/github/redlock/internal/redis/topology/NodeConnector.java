@@ -7,6 +7,7 @@ package io.github.redlock.internal.redis.topology;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -22,9 +23,9 @@ import io.github.redlock.internal.redis.script.ConnectionFailure;
 import org.slf4j.Logger;
 
 /**
- * Opens connections to one node. With Jedis and Lettuce, every connection leads to a
- * single server. The source of a Sentinel or cluster node only supplies the settings,
- * because the drivers' clients for these topologies bring their own pools and threads.
+ * Opens connections to one node. Every connection leads to a single server. The source of
+ * a Sentinel or cluster node only supplies the settings, because the drivers' clients for
+ * these topologies bring their own pools and threads.
  *
  * @param node the node name
  * @param sources supplies the source of each connection. A new source lets that
@@ -49,11 +50,16 @@ public record NodeConnector(String node, Supplier<ConnectionSource> sources, Dur
 	}
 
 	public DriverConnection openForScripts() {
-		return open(this.sources.get(), Purpose.SCRIPTS);
+		return open(Purpose.SCRIPTS);
 	}
 
 	public DriverConnection openForSubscription() {
-		return open(this.sources.get(), Purpose.SUBSCRIPTION);
+		return open(Purpose.SUBSCRIPTION);
+	}
+
+	private DriverConnection open(Purpose purpose) {
+		ConnectionSource source = this.sources.get();
+		return open(source, source, purpose);
 	}
 
 	/**
@@ -71,7 +77,7 @@ public record NodeConnector(String node, Supplier<ConnectionSource> sources, Dur
 				: new Servers.Standalone(address, configured.database(), configured.credentials());
 		ServerName name = ServerName.of(address, names).orElse(null);
 		try {
-			return open(settings.forServer(server, name, purpose, this.connectTimeout), purpose);
+			return open(settings, settings.forServer(server, name, purpose, this.connectTimeout), purpose);
 		}
 		catch (ConnectionFailure ex) {
 			// The name of the node shows only its first Sentinel or seed.
@@ -80,9 +86,12 @@ public record NodeConnector(String node, Supplier<ConnectionSource> sources, Dur
 		}
 	}
 
-	private DriverConnection open(ConnectionSource source, Purpose purpose) {
+	private DriverConnection open(ConnectionSource settings, ConnectionSource source, Purpose purpose) {
 		try {
-			return source.open(this.node, purpose, this.readTimeout);
+			BooleanSupplier replacement = settings.watchReplacement();
+			DriverConnection connection = source.open(this.node, purpose, this.readTimeout);
+			connection.staleAfter(replacement);
+			return connection;
 		}
 		catch (RuntimeException ex) {
 			source.release();

@@ -188,7 +188,7 @@ class DedicatedLettuceFactoryIT {
 				customizer.accept(settings);
 				yield LettuceFactorySource
 					.shared(new LettuceConnectionFactory(SpringDataServers.toSettings(node.servers()),
-							settings.build()))
+							settings.build()), false)
 					.forServer((Servers.Standalone) node.servers(), null, Purpose.SCRIPTS, TIMEOUT);
 			}
 		};
