@@ -20,7 +20,8 @@ public final class Slots {
 
 	public static final int COUNT = 16384;
 
-	private static final boolean JEDIS = ClassUtils.isPresent("redis.clients.jedis.Connection",
+	/** An older Jedis can lack the class for slots, and does not open the connections. */
+	private static final boolean JEDIS = ClassUtils.isPresent("redis.clients.jedis.SslOptions",
 			Slots.class.getClassLoader());
 
 	private Slots() {
