@@ -138,7 +138,7 @@ class SingleDriverIT {
 		@DistributedLock("report")
 		boolean isLockedIn(int port) {
 			try (Jedis jedis = new Jedis("127.0.0.1", port)) {
-				return jedis.exists("redlock:shop:report");
+				return jedis.get("redlock:shop:report") != null;
 			}
 		}
 
