@@ -85,7 +85,10 @@ final class RestartPause {
 		else if (!server.isSameProcess(previous) && !server.isSameProcess(this.first) && isYoung(server)
 				&& (server.losesWritesInRestart() || previous.losesWritesInRestart())) {
 			long now = this.clock.getAsLong();
-			this.restart = new Restart(previous, server, now, now + remainingFor(server).toNanos());
+			Restart seen = this.restart;
+			// During a pause, the previous server has already lost its locks.
+			ServerInfo complete = (seen != null && current().isPresent()) ? seen.before : previous;
+			this.restart = new Restart(complete, now, now + remainingFor(server).toNanos());
 			current().ifPresent((pause) -> logger.warn("Redis node {}: {}", this.name, pause.failure().describe()));
 		}
 	}
@@ -118,17 +121,12 @@ final class RestartPause {
 				new Vote.Failed(FailureReason.RESTARTED, new IllegalStateException(message))));
 	}
 
-	/** A restart, with the reports of the master before and after it. */
-	private record Restart(ServerInfo before, ServerInfo after, long seenAt, long endsAt) {
+	/** A restart, with the last report of a master that had all locks. */
+	private record Restart(ServerInfo before, long seenAt, long endsAt) {
 
-		/**
-		 * Return whether a promoted replica has data that the restart has not affected.
-		 * It either continues the history from before the restart, or it is the restarted
-		 * server, which has since copied another master.
-		 */
+		/** Return whether a promoted replica continues the history of that master. */
 		boolean isMadeGoodBy(ServerInfo promoted) {
-			return promoted.isSameProcess(this.after)
-					|| promoted.get("master_replid2").equals(this.before.get("master_replid"));
+			return promoted.get("master_replid2").equals(this.before.get("master_replid"));
 		}
 
 	}

@@ -85,11 +85,20 @@ class RestartPauseTests {
 
 	@ParameterizedTest
 	@CsvSource({ "run_id:c master_replid2:before, false", "run_id:c master_replid2:after, true",
-			"run_id:b master_replid2:other, false" })
+			"run_id:b master_replid2:other, true" })
 	void promotionEndsPauseUnlessReplicaHasCopiedRestartedMaster(String promoted, boolean pauses) {
 		connect("run_id:a aof_enabled:0 master_replid:before");
 		connect("run_id:b aof_enabled:0 master_replid:after");
 		assertThat(connect(promoted + PROMOTED)).isEqualTo(pauses);
+	}
+
+	@Test
+	void secondRestartDoesNotMakeCopyOfEmptiedMasterGood() {
+		connect("run_id:a aof_enabled:0 master_replid:complete");
+		connect("run_id:b aof_enabled:0 master_replid:emptied");
+		connect("run_id:c aof_enabled:0 master_replid:again");
+		assertThat(connect("run_id:d master_replid2:emptied" + PROMOTED)).isTrue();
+		assertThat(connect("run_id:e master_replid2:complete" + PROMOTED)).isFalse();
 	}
 
 	@ParameterizedTest
