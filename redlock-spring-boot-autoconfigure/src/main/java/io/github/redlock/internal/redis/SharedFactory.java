@@ -58,10 +58,22 @@ final class SharedFactory implements Supplier<ConnectionSource> {
 		Object current = unwrap();
 		synchronized (this) {
 			if (this.source == null || !current.equals(this.target)) {
-				this.source = sourceOf(current, this.factory instanceof Advised);
+				FactorySource<?> next = sourceOf(current, this.factory instanceof Advised);
+				if (this.source != null) {
+					requireSameDatabase(settingsOf(this.source), settingsOf(next));
+				}
+				this.source = next;
 				this.target = current;
 			}
 			return this.source;
+		}
+	}
+
+	private static void requireSameDatabase(@Nullable Servers before, @Nullable Servers after) {
+		if (before != null && after != null && before.database() != after.database()) {
+			throw new IllegalStateException("The database of the application's Redis connection has changed from "
+					+ before.database() + " to " + after.database()
+					+ "; stop all instances to apply this change, or a lock can have two holders");
 		}
 	}
 

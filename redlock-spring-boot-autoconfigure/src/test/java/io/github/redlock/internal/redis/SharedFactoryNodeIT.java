@@ -227,10 +227,8 @@ class SharedFactoryNodeIT {
 	@ParameterizedTest
 	@EnumSource
 	void followsProxyToItsNextTarget(Driver driver) throws Exception {
-		RedisStandaloneConfiguration settings = withUser(plaintext());
-		settings.setDatabase(DATABASE);
-		RedisConnectionFactory first = driver.connect(withUser(plaintext()));
-		RedisConnectionFactory next = driver.connect(settings);
+		RedisConnectionFactory first = driver.connect(plaintext());
+		RedisConnectionFactory next = driver.connect(withUser(plaintext()));
 		this.opened.add(((DisposableBean) next)::destroy);
 		HotSwappableTargetSource target = new HotSwappableTargetSource(first);
 		Redlock redlock = this.opened
@@ -238,11 +236,11 @@ class SharedFactoryNodeIT {
 		redlock.acquire("a", WAITING).close();
 		target.swap(next);
 		((DisposableBean) first).destroy();
-		assertLocksOn(this.server, this.server.port(), DATABASE, redlock);
+		assertLocksOn(this.server, this.server.port(), 0, redlock);
 	}
 
 	@Test
-	void followsProxyOfSentinelFactoryToItsNextDatabase() {
+	void stopsLockingIfNextTargetOfProxyHasAnotherDatabase() {
 		String sentinel = startSentinel();
 		List<LettuceConnectionFactory> factories = Stream.of(0, DATABASE).map((database) -> {
 			var settings = withUser(new RedisSentinelConfiguration(RedisSentinel.MASTER, Set.of(sentinel)));
@@ -258,7 +256,8 @@ class SharedFactoryNodeIT {
 		redlock.acquire("a", WAITING).close();
 		target.swap(factories.get(1));
 		factories.get(0).stop();
-		assertLocksOn(this.server, this.server.port(), DATABASE, redlock);
+		assertThatExceptionOfType(NoQuorumException.class).isThrownBy(() -> redlock.tryAcquire("a"))
+			.withMessageContaining("from 0 to " + DATABASE);
 	}
 
 	@Test

@@ -33,7 +33,7 @@ public abstract class DriverConnection implements AutoCloseable {
 
 	private volatile @Nullable Watcher watcher;
 
-	private volatile BooleanSupplier replaced = () -> false;
+	private volatile @Nullable BooleanSupplier replaced;
 
 	protected DriverConnection(Runnable disconnect, Runnable onClose) {
 		this.disconnect = disconnect;
@@ -71,7 +71,8 @@ public abstract class DriverConnection implements AutoCloseable {
 	 */
 	public boolean isStale() {
 		Watcher current = this.watcher;
-		return (current != null && current.isOutdated()) || this.replaced.getAsBoolean();
+		BooleanSupplier replacement = this.replaced;
+		return (current != null && current.isOutdated()) || (replacement != null && replacement.getAsBoolean());
 	}
 
 	/**

@@ -49,7 +49,6 @@ class SentinelConnectorTests {
 			.willReturn(SpringDataServers.from(new RedisSentinelConfiguration("main", Set.of("127.0.0.1:1"))));
 		given(this.settings.forServer(any(), any(), any(), any())).willReturn(this.settings, this.master,
 				this.settings);
-		given(this.settings.watchReplacement()).willReturn(() -> false);
 		given(this.settings.open(any(), any(), any())).willReturn(this.sentinel);
 	}
 
