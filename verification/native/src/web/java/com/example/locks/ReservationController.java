@@ -25,7 +25,7 @@ class ReservationController {
 
 	/** Return the resource, if its lock is still valid after a delay. */
 	@GetMapping("/seats/{seat}")
-	@DistributedLock(name = "seat", key = "#seat")
+	@DistributedLock(name = "seat", key = "#seat", fenced = false)
 	public Mono<String> reserve(@PathVariable String seat) {
 		return Mono.delay(Duration.ofMillis(100))
 			.then(ReactiveCurrentLock.get())
