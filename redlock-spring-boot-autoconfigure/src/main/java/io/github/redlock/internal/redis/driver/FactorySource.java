@@ -76,8 +76,19 @@ public abstract class FactorySource<F extends RedisConnectionFactory & Lifecycle
 	 */
 	public abstract Optional<String> obstacle();
 
-	/** Return the settings of the factory, which a subclass may ignore. */
-	public abstract Servers servers();
+	/**
+	 * Return the settings of the factory for a message. A subclass may ignore them.
+	 */
+	public Servers servers() {
+		Servers several = (cluster() != null) ? cluster() : sentinels();
+		return (several != null) ? several
+				: new Servers.Standalone(address(), database(), Servers.Credentials.of(null, null));
+	}
+
+	/** Return the address of a standalone factory, with an empty host if it has none. */
+	protected abstract Address address();
+
+	protected abstract int database();
 
 	@Override
 	public BooleanSupplier watchReplacement() {

@@ -45,12 +45,8 @@ public record NodeConnection(String name, String host, int port, Servers servers
 				url.tls() ? SslBundle.systemDefault() : null, null);
 	}
 
-	public boolean isCluster() {
-		return this.servers instanceof Servers.Cluster;
-	}
-
 	public Topology topology() {
-		return isCluster() ? Topology.CLUSTER
+		return (this.servers instanceof Servers.Cluster) ? Topology.CLUSTER
 				: (this.servers instanceof Servers.Sentinel) ? Topology.SENTINEL : Topology.DIRECT;
 	}
 

@@ -39,11 +39,6 @@ public final class SpringDataServers {
 				credentials(settings.getUsername(), settings.getPassword()));
 	}
 
-	/** Describe a server for a message, which must not have its credentials. */
-	public static Servers standalone(String host, int port, int database) {
-		return new Servers.Standalone(new Address(host, port), database, new Credentials(null, null));
-	}
-
 	private static List<Address> addresses(Collection<RedisNode> nodes) {
 		return nodes.stream()
 			.map((node) -> new Address(Objects.requireNonNull(node.getHost()), Objects.requireNonNull(node.getPort())))

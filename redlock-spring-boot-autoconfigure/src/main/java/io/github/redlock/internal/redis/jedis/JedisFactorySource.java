@@ -11,6 +11,7 @@ import java.util.Optional;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.internal.core.concurrent.BackgroundLogger;
+import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.FactorySource;
@@ -73,10 +74,13 @@ public final class JedisFactorySource extends FactorySource<JedisConnectionFacto
 	}
 
 	@Override
-	public Servers servers() {
-		Servers several = (cluster() != null) ? cluster() : sentinels();
-		return (several != null) ? several
-				: SpringDataServers.standalone(factory().getHostName(), factory().getPort(), factory().getDatabase());
+	protected Address address() {
+		return new Address(factory().getHostName(), factory().getPort());
+	}
+
+	@Override
+	protected int database() {
+		return factory().getDatabase();
 	}
 
 	@Override

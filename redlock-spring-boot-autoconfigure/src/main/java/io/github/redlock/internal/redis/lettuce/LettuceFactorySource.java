@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
+import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.FactorySource;
@@ -68,10 +69,13 @@ public final class LettuceFactorySource extends FactorySource<LettuceConnectionF
 	}
 
 	@Override
-	public Servers servers() {
-		Servers several = (cluster() != null) ? cluster() : sentinels();
-		return (several != null) ? several : SpringDataServers.standalone(lacksAddress() ? "" : factory().getHostName(),
-				factory().getPort(), factory().getDatabase());
+	protected Address address() {
+		return new Address(lacksAddress() ? "" : factory().getHostName(), factory().getPort());
+	}
+
+	@Override
+	protected int database() {
+		return factory().getDatabase();
 	}
 
 	@Override
