@@ -8,6 +8,7 @@ package io.github.redlock;
 import java.util.List;
 import java.util.Optional;
 
+import io.github.redlock.internal.scope.BoundScopes;
 import io.github.redlock.internal.scope.ThreadScopes;
 
 /**
@@ -50,7 +51,7 @@ public final class CurrentLock {
 	 * @return the lock, or empty if the current thread holds no lock
 	 */
 	public static Optional<LockHandle> find() {
-		return ThreadScopes.get().stackOfCaller().current();
+		return ThreadScopes.get().current();
 	}
 
 	/**
@@ -64,7 +65,7 @@ public final class CurrentLock {
 	 */
 	public static void assertLocked(String... resources) {
 		get();
-		ThreadScopes.get().stackOfCaller().assertLocked(List.of(resources));
+		ThreadScopes.get().assertLocked(List.of(resources));
 	}
 
 	/**
@@ -79,7 +80,7 @@ public final class CurrentLock {
 	 * @param action the action, whose exceptions are propagated
 	 */
 	public static void unguarded(Runnable action) {
-		ThreadScopes.get().runUnbound(action);
+		BoundScopes.ofCurrentThread().hideDuring(action);
 	}
 
 }

@@ -275,7 +275,7 @@ final class ReactiveSection {
 	private void close() {
 		this.section.close();
 		if (this.kept != null) {
-			this.kept.resumeWaiters();
+			this.section.claims().forEach(this.kept::resumeWaiters);
 		}
 	}
 

@@ -6,9 +6,10 @@
 package io.github.redlock.internal.scope;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
-import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.internal.core.concurrent.Nanos;
 
@@ -39,11 +40,11 @@ public final class BoundedWait {
 	/**
 	 * Acquire the lock of a reactive call inside a transaction. An endless wait is
 	 * limited if the transaction already keeps a lock, or will keep this one.
-	 * @param keepsLock whether the transaction already keeps a lock
+	 * @param keepsLock tests whether the transaction already keeps a lock
 	 */
-	public static CompletableFuture<LockScope> acquireAsync(LockClaim claim, boolean keepsLock) {
+	public static CompletableFuture<LockScope> acquireAsync(LockClaim claim, BooleanSupplier keepsLock) {
 		LockOptions defaults = claim.defaults();
-		return (isEndless(claim.options(), defaults) && (keepsLock || claim.isKeptByTransaction()))
+		return (isEndless(claim.options(), defaults) && (claim.isKeptByTransaction() || keepsLock.getAsBoolean()))
 				? LockScope.acquireAsync(claim, limit(claim.options(), defaults), BoundedWait::explain)
 				: LockScope.acquireAsync(claim);
 	}

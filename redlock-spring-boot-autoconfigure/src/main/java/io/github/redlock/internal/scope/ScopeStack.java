@@ -8,8 +8,6 @@ package io.github.redlock.internal.scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.internal.core.options.MessageValues;
@@ -42,6 +40,10 @@ public record ScopeStack(List<LockScope> scopes) {
 		return this.scopes.isEmpty() ? Optional.empty() : Optional.of(this.scopes.get(0).handle());
 	}
 
+	boolean covers(List<String> resources) {
+		return DefaultLockHandle.cover(locks(), resources);
+	}
+
 	/**
 	 * Implement {@code CurrentLock.assertLocked}. Check that this stack has valid locks
 	 * on the given resources, or that the innermost lock is valid if no resources are
@@ -49,17 +51,14 @@ public record ScopeStack(List<LockScope> scopes) {
 	 */
 	public void assertLocked(List<String> expected) {
 		List<DefaultLockHandle> held = locks();
-		List<DefaultLockHandle> covering = expected.isEmpty() ? held.subList(0, 1)
-				: held.stream().filter((lock) -> lock.resources().stream().anyMatch(expected::contains)).toList();
-		Set<String> covered = covering.stream()
-			.flatMap((lock) -> lock.resources().stream())
-			.collect(Collectors.toSet());
-		if (!covered.containsAll(expected)) {
+		if (!covers(expected)) {
 			throw new IllegalStateException(
 					"Expected a lock on " + MessageValues.format(expected) + ", but the caller holds "
 							+ MessageValues.format(held.stream().flatMap((lock) -> lock.resources().stream()).toList())
 							+ ". Self-invocation may have bypassed the proxy");
 		}
+		List<DefaultLockHandle> covering = expected.isEmpty() ? held.subList(0, 1)
+				: held.stream().filter((lock) -> expected.stream().anyMatch(lock.resources()::contains)).toList();
 		for (LockHandle lock : covering) {
 			if (!lock.isValid()) {
 				throw new IllegalStateException("The lock on " + lock.resources() + " is no longer valid");

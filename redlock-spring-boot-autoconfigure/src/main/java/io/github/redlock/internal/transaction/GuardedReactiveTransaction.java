@@ -108,7 +108,6 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 			GuardedReactiveTransaction transaction = new GuardedReactiveTransaction(context, warnings, kept,
 					view.<Owner>getOrEmpty(Owner.class).orElseGet(Owner::new));
 			synchronizations.add(transaction);
-			kept.add(transaction.locks);
 			view.<ScopeStack>getOrEmpty(ScopeStack.class)
 				.ifPresent((stack) -> stack.scopes().forEach(transaction::keep));
 			return transaction;
@@ -126,13 +125,15 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 		}
 	}
 
-	private synchronized void keep(LockScope scope) {
-		this.locks.keep(scope);
+	private void keep(LockScope scope) {
+		this.kept.keep(this.locks, scope);
 		if (!this.context.isCurrentTransactionReadOnly()) {
 			this.warnings.unfenced(List.of(scope), "a reactive transaction manager");
 		}
-		if (this.check == null) {
-			scheduleCheck(scope.handle(), scope.handle().ttl());
+		synchronized (this) {
+			if (this.check == null) {
+				scheduleCheck(scope.handle(), scope.handle().ttl());
+			}
 		}
 	}
 
@@ -260,9 +261,8 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 				this.check.cancel();
 			}
 		}
-		this.kept.remove(this.locks);
 		List<Mono<Void>> releases = new ArrayList<>();
-		for (LockScope scope : this.locks.drain()) {
+		for (LockScope scope : this.kept.drain(this.locks)) {
 			releases.add(Mono.fromFuture(scope.releaseAsync(), true)
 				.filter((problem) -> problem instanceof LockLostException && scope.claim().guardsCommit())
 				.flatMap(Mono::error));

@@ -5,12 +5,13 @@
 
 package io.github.redlock.internal.transaction;
 
-import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.internal.scope.BoundedWait;
@@ -32,12 +33,13 @@ import org.springframework.transaction.reactive.TransactionContext;
  */
 public final class KeptLocks {
 
+	/** For each transaction, its locks by resource, because it can keep thousands. */
 	@GuardedBy("this")
-	private final Set<TransactionLocks> transactions = new LinkedHashSet<>();
+	private final Map<TransactionLocks, Map<String, Set<DefaultLockHandle>>> transactions = new LinkedHashMap<>();
 
-	/** The calls that wait for a lock, in order of arrival. */
+	/** For each resource, the calls that wait for it, in order of arrival. */
 	@GuardedBy("this")
-	private final List<Waiter> waiting = new ArrayList<>();
+	private final Map<String, Set<Waiter>> waiting = new HashMap<>();
 
 	KeptLocks() {
 	}
@@ -57,18 +59,36 @@ public final class KeptLocks {
 		}
 	}
 
-	synchronized void add(TransactionLocks transaction) {
-		this.transactions.add(transaction);
+	/** Let one of the transactions keep a scope. */
+	synchronized void keep(TransactionLocks transaction, LockScope scope) {
+		if (transaction.keep(scope)) {
+			Map<String, Set<DefaultLockHandle>> index = this.transactions.computeIfAbsent(transaction,
+					(key) -> new HashMap<>());
+			for (DefaultLockHandle lock : scope.locks()) {
+				lock.resources()
+					.forEach((resource) -> index.computeIfAbsent(resource, (key) -> new LinkedHashSet<>(2)).add(lock));
+			}
+		}
 	}
 
-	synchronized void remove(TransactionLocks transaction) {
+	/** End a transaction. See {@link TransactionLocks#drain()}. */
+	synchronized List<LockScope> drain(TransactionLocks transaction) {
 		this.transactions.remove(transaction);
+		return transaction.drain();
 	}
 
-	private synchronized Stream<DefaultLockHandle> locks() {
-		return this.transactions.stream()
-			.flatMap((transaction) -> transaction.scopes().stream())
-			.flatMap((scope) -> scope.locks().stream());
+	private synchronized List<DefaultLockHandle> locksOf(LockClaim claim) {
+		return this.transactions.values()
+			.stream()
+			.flatMap((
+					index) -> claim.resources().stream().flatMap((each) -> index.getOrDefault(each, Set.of()).stream()))
+			.distinct()
+			.filter((lock) -> lock.overlaps(claim))
+			.toList();
+	}
+
+	private synchronized boolean hasOnlyKeptLock() {
+		return this.transactions.keySet().stream().anyMatch(TransactionLocks::hasOnlyKeptLock);
 	}
 
 	/**
@@ -78,7 +98,7 @@ public final class KeptLocks {
 	 * work.
 	 */
 	synchronized void markCommitted() {
-		this.transactions.forEach(TransactionLocks::markKeptCommitted);
+		this.transactions.keySet().forEach(TransactionLocks::markKeptCommitted);
 	}
 
 	/**
@@ -91,20 +111,50 @@ public final class KeptLocks {
 		if (reentered != null) {
 			return CompletableFuture.completedFuture(reentered);
 		}
-		CompletableFuture<LockScope> entry = BoundedWait.acquireAsync(claim,
-				locks().anyMatch(DefaultLockHandle::isOnlyKept));
-		this.waiting.add(new Waiter(claim, entry));
+		CompletableFuture<LockScope> entry = BoundedWait.acquireAsync(claim, this::hasOnlyKeptLock);
+		Waiter waiter = new Waiter(claim, entry);
+		for (String resource : claim.resources()) {
+			this.waiting.computeIfAbsent(resource, (key) -> new LinkedHashSet<>(2)).add(waiter);
+		}
+		CompletableFuture<?> unused = entry.whenComplete((scope, error) -> forget(waiter));
 		return entry;
 	}
 
+	private synchronized void forget(Waiter waiter) {
+		for (String resource : waiter.claim.resources()) {
+			this.waiting.computeIfPresent(resource,
+					(key, waiters) -> (waiters.remove(waiter) && waiters.isEmpty()) ? null : waiters);
+		}
+	}
+
 	private synchronized @Nullable LockScope reenter(LockClaim claim) {
-		List<DefaultLockHandle> locks = locks().filter((lock) -> lock.overlaps(claim)).toList();
+		List<DefaultLockHandle> locks = locksOf(claim);
 		return locks.stream().allMatch(DefaultLockHandle::isOnlyKept) ? LockScope.reenter(claim, locks) : null;
 	}
 
-	/** Let each waiting call reenter its lock if that lock is now unused. */
-	public synchronized void resumeWaiters() {
-		this.waiting.removeIf((waiter) -> waiter.entry.isDone() || resume(waiter.claim, waiter.entry));
+	/**
+	 * Let waiting calls reenter the locks that the call with the given claim has left.
+	 */
+	public synchronized void resumeWaiters(LockClaim ended) {
+		for (DefaultLockHandle lock : locksOf(ended)) {
+			boolean resumed = true;
+			// A waiter that has failed leaves the lock to the next one.
+			while (resumed && lock.isOnlyKept()) {
+				resumed = resumeFirstWaiter(lock);
+			}
+		}
+	}
+
+	private synchronized boolean resumeFirstWaiter(DefaultLockHandle lock) {
+		for (String resource : this.waiting.isEmpty() ? List.<String>of() : lock.resources()) {
+			for (Waiter waiter : this.waiting.getOrDefault(resource, Set.of())) {
+				if (!waiter.entry.isDone() && resume(waiter.claim, waiter.entry)) {
+					forget(waiter);
+					return true;
+				}
+			}
+		}
+		return false;
 	}
 
 	private boolean resume(LockClaim claim, CompletableFuture<LockScope> entry) {
@@ -126,11 +176,22 @@ public final class KeptLocks {
 	private void deliver(LockScope scope, CompletableFuture<LockScope> entry) {
 		if (!entry.complete(scope)) {
 			scope.discard();
-			resumeWaiters();
+			resumeWaiters(scope.claim());
 		}
 	}
 
-	private record Waiter(LockClaim claim, CompletableFuture<LockScope> entry) {
+	/** Not a record, whose hash code would read all resources of the claim. */
+	private static final class Waiter {
+
+		private final LockClaim claim;
+
+		private final CompletableFuture<LockScope> entry;
+
+		private Waiter(LockClaim claim, CompletableFuture<LockScope> entry) {
+			this.claim = claim;
+			this.entry = entry;
+		}
+
 	}
 
 }

@@ -24,18 +24,33 @@ final class TransactionLocks {
 
 	private final Map<Use, LockScope> kept = new LinkedHashMap<>();
 
+	/** The kept scopes that {@link #markKeptCommitted} has not marked yet. */
+	private final List<LockScope> unmarked = new ArrayList<>(1);
+
 	private boolean drained;
 
 	/**
 	 * Keep a scope, unless a scope with the same locks, the same mode and the same effect
 	 * on the commit is already kept. A loop in one transaction can reenter a lock a
 	 * million times, and keeping all those scopes would fill the memory.
+	 * @return whether the scope was added
 	 */
-	synchronized void keep(LockScope scope) {
+	synchronized boolean keep(LockScope scope) {
 		Use use = new Use(scope.locks(), scope.claim().isRead(), scope.claim().guardsCommit());
-		if (!this.drained && !this.kept.containsKey(use) && scope.addReference()) {
-			this.kept.put(use, scope);
+		if (this.drained || this.kept.containsKey(use) || !scope.addReference()) {
+			return false;
 		}
+		this.kept.put(use, scope);
+		this.unmarked.add(scope);
+		return true;
+	}
+
+	/** Return whether all work under one of the kept locks has ended. */
+	synchronized boolean hasOnlyKeptLock() {
+		return this.kept.values()
+			.stream()
+			.flatMap((scope) -> scope.locks().stream())
+			.anyMatch(DefaultLockHandle::isOnlyKept);
 	}
 
 	synchronized boolean isEmpty() {
@@ -54,6 +69,7 @@ final class TransactionLocks {
 		List<LockScope> scopes = new ArrayList<>(this.kept.values());
 		Collections.reverse(scopes);
 		this.kept.clear();
+		this.unmarked.clear();
 		this.drained = true;
 		return scopes;
 	}
@@ -92,10 +108,17 @@ final class TransactionLocks {
 	 * ended, because a transaction is about to commit. The committing transaction can be
 	 * an inner one, such as a {@code REQUIRES_NEW} transaction. If such a lock is lost
 	 * later, the {@link LockLostException} then warns that a retry could repeat committed
-	 * work. The committing transaction marks the locks of running methods separately.
+	 * work. The committing transaction marks the locks of running methods separately. The
+	 * flag is never reset, so each scope is marked only once.
 	 */
-	void markKeptCommitted() {
-		markCommitted(scopes().stream().filter((scope) -> !scope.isRunning()).toList());
+	synchronized void markKeptCommitted() {
+		this.unmarked.removeIf((scope) -> {
+			boolean ended = !scope.isRunning();
+			if (ended) {
+				markCommitted(List.of(scope));
+			}
+			return ended;
+		});
 	}
 
 	private record Use(List<DefaultLockHandle> locks, boolean read, boolean guardsCommit) {

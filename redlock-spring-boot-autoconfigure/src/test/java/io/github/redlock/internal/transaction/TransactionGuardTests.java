@@ -28,6 +28,7 @@ import io.github.redlock.internal.aop.CoroutineService;
 import io.github.redlock.internal.aop.Coroutines;
 import io.github.redlock.internal.aop.Work;
 import io.github.redlock.internal.core.node.LockRequest;
+import io.github.redlock.support.EmptyReactiveTransactions;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.FakeLockNode;
 import io.github.redlock.support.Permits;
@@ -69,7 +70,6 @@ import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
 import org.springframework.transaction.reactive.TransactionalOperator;
@@ -1090,35 +1090,9 @@ class TransactionGuardTests {
 
 	}
 
-	private final class ReactiveManager extends AbstractReactiveTransactionManager {
+	private final class ReactiveManager extends EmptyReactiveTransactions {
 
 		private static final long serialVersionUID = 1L;
-
-		@Override
-		protected Object doGetTransaction(TransactionSynchronizationManager manager) {
-			return manager.isActualTransactionActive();
-		}
-
-		@Override
-		protected boolean isExistingTransaction(Object transaction) {
-			return (Boolean) transaction;
-		}
-
-		@Override
-		protected Mono<Object> doSuspend(TransactionSynchronizationManager manager, Object transaction) {
-			return Mono.just(transaction);
-		}
-
-		@Override
-		protected Mono<Void> doResume(TransactionSynchronizationManager manager, Object transaction, Object suspended) {
-			return Mono.empty();
-		}
-
-		@Override
-		protected Mono<Void> doBegin(TransactionSynchronizationManager manager, Object transaction,
-				TransactionDefinition definition) {
-			return Mono.empty();
-		}
 
 		@Override
 		protected Mono<Void> doCommit(TransactionSynchronizationManager manager, GenericReactiveTransaction status) {

@@ -10,7 +10,7 @@ import java.lang.reflect.Field;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import io.github.redlock.internal.scope.ThreadScopes;
+import io.github.redlock.internal.scope.BoundScopes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +49,7 @@ public final class TriggeredRuns implements TaskDecorator {
 	 * time that can be reserved. A lock around that work may already select one instance.
 	 */
 	public static boolean isUnreserved() {
-		return CronExecution.current() == null && ThreadScopes.get().stack().current().isEmpty() && isCalledByTrigger();
+		return CronExecution.current() == null && BoundScopes.ofCurrentThread().isEmpty() && isCalledByTrigger();
 	}
 
 	private static boolean isCalledByTrigger() {

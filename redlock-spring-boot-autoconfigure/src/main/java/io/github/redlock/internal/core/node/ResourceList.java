@@ -8,9 +8,13 @@ package io.github.redlock.internal.core.node;
 import java.io.Serializable;
 import java.util.AbstractList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.RandomAccess;
+import java.util.Set;
 import java.util.StringJoiner;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable list of resource names whose string form is safe for messages. Names often
@@ -25,6 +29,8 @@ public final class ResourceList extends AbstractList<String> implements RandomAc
 	private static final int MAX_SHOWN_LENGTH = 300;
 
 	private final String[] names;
+
+	private transient volatile @Nullable Set<String> index;
 
 	private ResourceList(String[] names) {
 		this.names = names;
@@ -58,6 +64,20 @@ public final class ResourceList extends AbstractList<String> implements RandomAc
 	@Override
 	public String get(int index) {
 		return this.names[index];
+	}
+
+	/** Answer in constant time, because a caller can reenter each name of a long list. */
+	@Override
+	public boolean contains(@Nullable Object name) {
+		if (this.names.length == 1) {
+			return this.names[0].equals(name);
+		}
+		Set<String> index = this.index;
+		if (index == null) {
+			index = new HashSet<>(this);
+			this.index = index;
+		}
+		return index.contains(name);
 	}
 
 	@Override
