@@ -14,6 +14,7 @@ import java.util.concurrent.locks.Lock;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.internal.client.Proxies;
+import io.github.redlock.internal.core.options.LockRules;
 import io.github.redlock.internal.scope.ThreadScopes;
 
 import org.springframework.integration.support.locks.DistributedLock;
@@ -72,7 +73,8 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 	 * @param lockKey the key, which must be a string so that it is the same in every
 	 * process
 	 * @return a new lock object, which is interchangeable with others for the same key
-	 * @throws IllegalArgumentException if the key is not a string
+	 * @throws IllegalArgumentException if the key is not a string, or if the resource
+	 * name is too long for a {@link Redlock}
 	 */
 	@Override
 	public Lock obtain(Object lockKey) {
@@ -80,7 +82,7 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 			throw new IllegalArgumentException(
 					"The lock key must be a string, but its type is " + ClassUtils.getDescriptiveType(lockKey));
 		}
-		String resource = this.name + ':' + key;
+		String resource = this.name + ':' + LockRules.require("lockKey", key, LockRules::length);
 		return DISTRIBUTED_LOCKS ? new WithTtl(this.redlock, resource)
 				: new ConfirmingLock(this.redlock, resource, LockOptions.defaults());
 	}

@@ -46,7 +46,7 @@ class InvalidArgumentTests {
 			}
 			catch (IllegalArgumentException ex) {
 				assertThat(ex).hasMessageContaining("resources");
-				assertThat(name.isBlank() || name.startsWith("fence:{")
+				assertThat(name.isBlank() || name.length() > 65_536 || name.startsWith("fence:{")
 						|| !StandardCharsets.UTF_8.newEncoder().canEncode(name))
 					.as(name)
 					.isTrue();

@@ -5,16 +5,18 @@
 
 package io.github.redlock.internal.aop.key;
 
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.lang.reflect.Array;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.github.redlock.internal.core.options.LockRules;
+import io.github.redlock.internal.core.options.LockRules.DistinctResources;
 import io.github.redlock.internal.core.options.MessageValues;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +35,6 @@ import org.springframework.expression.spel.ast.StringLiteral;
 import org.springframework.expression.spel.ast.Ternary;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 import org.springframework.expression.spel.support.StandardTypeConverter;
-import org.springframework.util.ObjectUtils;
 import org.springframework.util.StringUtils;
 
 /**
@@ -124,22 +125,18 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 	}
 
 	/**
-	 * Evaluate the key for a call. A collection or array produces one key per element.
-	 * @throws IllegalArgumentException if the evaluation fails, or a key is null, blank
-	 * or of an unsupported type
+	 * Evaluate the key for a call. A collection or array produces one key per distinct
+	 * element.
+	 * @throws IllegalArgumentException if the evaluation fails, if a key is null, blank,
+	 * too long or of an unsupported type, or if there are too many keys
 	 */
 	public List<String> evaluate(MethodInvocation invocation, BeanFactory beanFactory) {
 		StandardEvaluationContext context = this.expression.context(invocation, beanFactory);
 		context.setTypeConverter(new KeyTypeConverter());
 		try {
-			List<String> keys = new ArrayList<>();
-			for (Object element : elements(value(this.expression.node(), new ExpressionState(context)))) {
-				keys.add(key(element));
-			}
-			if (keys.isEmpty()) {
-				throw new InvalidKeyException("an empty collection");
-			}
-			return keys;
+			Object value = value(this.expression.node(), new ExpressionState(context));
+			Iterator<?> elements = elements(value);
+			return (elements != null) ? keys(elements) : List.of(key(value));
 		}
 		catch (InvalidKeyException ex) {
 			throw this.expression.invalidResult(ex.getMessage());
@@ -149,14 +146,29 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 		}
 	}
 
-	private static Collection<?> elements(@Nullable Object value) {
+	/** Return the elements without copying them, or {@code null} for a single value. */
+	private static @Nullable Iterator<?> elements(@Nullable Object value) {
 		if (value instanceof Collection<?> collection) {
-			return collection;
+			return collection.iterator();
 		}
 		// Byte and character arrays represent a single value, not a list of keys.
-		boolean content = value instanceof byte[] || value instanceof char[];
-		return (ObjectUtils.isArray(value) && !content) ? Arrays.asList(ObjectUtils.toObjectArray(value))
-				: Collections.singletonList(value);
+		if (value == null || !value.getClass().isArray() || value instanceof byte[] || value instanceof char[]) {
+			return null;
+		}
+		return IntStream.range(0, Array.getLength(value)).mapToObj((i) -> Array.get(value, i)).iterator();
+	}
+
+	private List<String> keys(Iterator<?> elements) {
+		if (!elements.hasNext()) {
+			throw new InvalidKeyException("an empty collection");
+		}
+		DistinctResources keys = new DistinctResources();
+		while (elements.hasNext()) {
+			keys.add(key(elements.next())).ifPresent((violation) -> {
+				throw new InvalidKeyException("a collection that " + violation.describe());
+			});
+		}
+		return keys.toList();
 	}
 
 	private String key(@Nullable Object value) {
@@ -202,18 +214,30 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 	}
 
 	private static String name(@Nullable Object value, String nullDescription) {
-		String name = ResourceName.of(value);
+		if (value == null) {
+			throw new InvalidKeyException(nullDescription);
+		}
+		return supported(value, ResourceName.of(value, LockKeyExpression::checkLength));
+	}
+
+	private static void checkLength(CharSequence text) {
+		LockRules.length(text).ifPresent((violation) -> {
+			throw new InvalidKeyException("a text that " + violation.describe());
+		});
+	}
+
+	private static String supported(Object value, @Nullable String name) {
 		if (name == null) {
-			throw new InvalidKeyException((value != null)
-					? "a " + value.getClass().getTypeName() + ", which cannot be used as a key. " + ResourceName.RULE
-					: nullDescription);
+			throw new InvalidKeyException(
+					"a " + value.getClass().getTypeName() + ", which cannot be used as a key. " + ResourceName.RULE);
 		}
 		return name;
 	}
 
 	/**
 	 * Type converter that converts a value to a string only if the value has a supported
-	 * key type.
+	 * key type. The length is not limited, because a method can reduce a long argument to
+	 * a short key, such as its digest.
 	 */
 	private static final class KeyTypeConverter extends StandardTypeConverter {
 
@@ -225,7 +249,7 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 		@Override
 		public @Nullable Object convertValue(@Nullable Object value, @Nullable TypeDescriptor sourceType,
 				TypeDescriptor targetType) {
-			return (value != null && targetType.getType() == String.class) ? namePart(value)
+			return (value != null && targetType.getType() == String.class) ? supported(value, ResourceName.of(value))
 					: super.convertValue(value, sourceType, targetType);
 		}
 

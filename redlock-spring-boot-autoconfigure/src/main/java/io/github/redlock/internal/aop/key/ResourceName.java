@@ -19,6 +19,7 @@ import java.time.temporal.TemporalAmount;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,18 +31,24 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class ResourceName {
 
-	static final String RULE = "Use a string, number, boolean, enum, UUID, java.time value, or a record of non-null"
-			+ " values of these types, for example #request.orderId";
-
-	/** The number types whose string form is the same in every JVM. */
-	private static final Set<Class<?>> NUMBERS = Set.of(Long.class, Integer.class, Short.class, Byte.class,
-			BigInteger.class, Double.class, Float.class, BigDecimal.class);
-
 	/**
 	 * The maximum number of digits in a numeric key. Without a limit, writing out a
 	 * number with a huge exponent could exhaust the memory.
 	 */
 	private static final int MAX_DIGITS = 1000;
+
+	/**
+	 * A number with more bits has too many digits, because a digit needs fewer than 4.
+	 */
+	private static final int MAX_BITS = 4 * MAX_DIGITS;
+
+	static final String RULE = "Use a string, number of at most " + MAX_DIGITS
+			+ " digits, boolean, enum, UUID, java.time"
+			+ " value, or a record of non-null values of these types, for example #request.orderId";
+
+	/** The number types whose string form is the same in every JVM. */
+	private static final Set<Class<?>> NUMBERS = Set.of(Long.class, Integer.class, Short.class, Byte.class,
+			BigInteger.class, Double.class, Float.class, BigDecimal.class);
 
 	private ResourceName() {
 	}
@@ -50,6 +57,15 @@ public final class ResourceName {
 	 * Convert a value to a key, or return {@code null} if the value is not supported.
 	 */
 	public static @Nullable String of(@Nullable Object value) {
+		return of(value, (text) -> {
+		});
+	}
+
+	/**
+	 * Convert a value to a key, or return {@code null} if the value is not supported.
+	 * @param check sees each text in the value before it is copied, and can reject it
+	 */
+	static @Nullable String of(@Nullable Object value, Consumer<CharSequence> check) {
 		if (value == null) {
 			return null;
 		}
@@ -57,15 +73,18 @@ public final class ResourceName {
 			// A database treats one instant as one value, whatever its offset.
 			return Instant.from((Temporal) value).toString();
 		}
-		if (value instanceof CharSequence || value instanceof Character || value instanceof Boolean
-				|| value instanceof UUID || isTime(value)) {
+		if (value instanceof CharSequence text) {
+			check.accept(text);
+			return text.toString();
+		}
+		if (value instanceof Character || value instanceof Boolean || value instanceof UUID || isTime(value)) {
 			return value.toString();
 		}
 		if (value instanceof Enum<?> constant) {
 			return constant.name();
 		}
 		if (value instanceof Record) {
-			return ofRecord(value);
+			return ofRecord(value, check);
 		}
 		return (value instanceof Number number) ? ofNumber(number) : null;
 	}
@@ -75,13 +94,13 @@ public final class ResourceName {
 	 * the record and its components are omitted, so that renaming them does not change
 	 * the key during a rolling deployment.
 	 */
-	private static @Nullable String ofRecord(Object value) {
+	private static @Nullable String ofRecord(Object value, Consumer<CharSequence> check) {
 		RecordComponent[] components = value.getClass().getRecordComponents();
 		StringJoiner key = new StringJoiner(",");
 		for (RecordComponent component : components) {
 			Method accessor = component.getAccessor();
 			ReflectionUtils.makeAccessible(accessor);
-			String part = of(ReflectionUtils.invokeMethod(accessor, value));
+			String part = of(ReflectionUtils.invokeMethod(accessor, value), check);
 			if (part == null) {
 				return null;
 			}
@@ -105,9 +124,17 @@ public final class ResourceName {
 		if (infinite || !NUMBERS.contains(number.getClass())) {
 			return null;
 		}
-		BigDecimal decimal = new BigDecimal(number.toString()).stripTrailingZeros();
-		boolean tooLong = Math.abs((long) decimal.scale()) > MAX_DIGITS || decimal.precision() > MAX_DIGITS;
-		return tooLong ? null : decimal.toPlainString();
+		BigDecimal decimal = (number instanceof BigDecimal exact) ? exact
+				: (number instanceof BigInteger integer) ? new BigDecimal(integer) : new BigDecimal(number.toString());
+		return hasTooManyDigits(decimal) ? null : decimal.stripTrailingZeros().toPlainString();
+	}
+
+	/**
+	 * Check the bits first, because even counting the digits of a huge number is slow.
+	 */
+	private static boolean hasTooManyDigits(BigDecimal number) {
+		return number.unscaledValue().bitLength() > MAX_BITS || number.scale() > MAX_DIGITS
+				|| number.precision() - Math.min(number.scale(), 0L) > MAX_DIGITS;
 	}
 
 }

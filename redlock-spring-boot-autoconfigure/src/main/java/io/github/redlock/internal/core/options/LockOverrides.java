@@ -48,7 +48,10 @@ public final class LockOverrides {
 		}
 		Optional<String> resource = (resources.size() == 1) ? Optional.ofNullable(resources.iterator().next())
 				: Optional.empty();
-		return options.label().flatMap(this::find).or(() -> resource.map(this.entries::get));
+		// An oversized name is rejected later, so do not compute its hash code.
+		return options.label()
+			.flatMap(this::find)
+			.or(() -> resource.filter((name) -> !LockRules.isTooLong(name)).map(this.entries::get));
 	}
 
 	/**

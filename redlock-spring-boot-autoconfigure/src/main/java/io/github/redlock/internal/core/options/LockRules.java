@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 import io.github.redlock.internal.core.node.ResourceList;
@@ -32,6 +33,12 @@ public final class LockRules {
 	public static final Duration MAX_TTL = Duration.ofDays(3650);
 
 	public static final int MAX_RESOURCES = 1000;
+
+	/**
+	 * The most characters in a resource name. While a node receives and processes a huge
+	 * name, the requests of all other callers wait and can time out.
+	 */
+	public static final int MAX_RESOURCE_LENGTH = 65_536;
 
 	public static final int MAX_PERMITS = 10_000;
 
@@ -158,7 +165,22 @@ public final class LockRules {
 				: violation("contains an unpaired surrogate and cannot be encoded in UTF-8", "Use plain text");
 	}
 
+	/** Validate the length of a resource name or of a part of one, without reading it. */
+	public static Optional<Violation> length(CharSequence name) {
+		return isTooLong(name)
+				? violation("has " + name.length() + " characters, but a resource name can have at most "
+						+ MAX_RESOURCE_LENGTH, "Use an ID or a digest of the text, such as its SHA-256")
+				: Optional.empty();
+	}
+
+	static boolean isTooLong(CharSequence name) {
+		return name.length() > MAX_RESOURCE_LENGTH;
+	}
+
 	public static Optional<Violation> resource(@Nullable String resource) {
+		if (resource != null && isTooLong(resource)) {
+			return length(resource);
+		}
 		if (resource == null || resource.isBlank()) {
 			return violation("is null or blank", "Specify the resource to lock");
 		}
@@ -197,24 +219,33 @@ public final class LockRules {
 		return value;
 	}
 
-	/** Check the resources of a call, and return them without duplicates. */
+	/**
+	 * Check the resources of a call, and return them without duplicates. The collection
+	 * is read only up to the first name that exceeds a limit.
+	 */
 	public static List<String> requireResources(Collection<String> resources) {
 		if (Objects.requireNonNull(resources, "resources must not be null").isEmpty()) {
 			throw new IllegalArgumentException("resources must not be empty");
 		}
+		if (resources.size() == 1) {
+			requireElement(resources.iterator().next());
+			return ResourceList.of(resources);
+		}
+		DistinctResources distinct = new DistinctResources();
 		for (String resource : resources) {
-			Optional<Violation> violation = resource(resource);
-			if (violation.isPresent()) {
-				throw violation.get().exception("one of the resources", resource);
-			}
+			requireElement(resource);
+			distinct.add(resource).ifPresent((violation) -> {
+				throw new IllegalArgumentException("resources " + violation.describe());
+			});
 		}
-		List<String> distinct = ResourceList.of((resources.size() == 1) ? resources : new LinkedHashSet<>(resources));
-		if (distinct.size() > MAX_RESOURCES) {
-			throw new IllegalArgumentException(
-					"resources has " + distinct.size() + " names, but one call can lock at most " + MAX_RESOURCES
-							+ "; lock them in batches, or lock one name that stands for all of them");
+		return distinct.toList();
+	}
+
+	private static void requireElement(@Nullable String resource) {
+		Optional<Violation> violation = resource(resource);
+		if (violation.isPresent()) {
+			throw violation.get().exception("one of the resources", resource);
 		}
-		return distinct;
 	}
 
 	private static Optional<Violation> notNegative(Duration value, String action) {
@@ -249,6 +280,52 @@ public final class LockRules {
 			return new InvalidValueException(name, value, this);
 		}
 
+		/** Return the problem and the fix as the end of a sentence. */
+		public String describe() {
+			return this.problem + "; " + this.action.substring(0, 1).toLowerCase(Locale.ROOT)
+					+ this.action.substring(1);
+		}
+
+	}
+
+	/**
+	 * Collects the resource names of one call, and reports the first one that exceeds the
+	 * limits of a call, so that the rest of a huge collection is never read. The size of
+	 * a collection cannot decide that, because duplicates do not count. Not thread-safe.
+	 */
+	public static final class DistinctResources {
+
+		/** The most characters in all names, which a node receives in one request. */
+		private static final int MAX_TOTAL_LENGTH = 1_048_576;
+
+		private static final String ACTION = "Lock them in batches, or lock one name that stands for all of them";
+
+		private final Set<String> names = new LinkedHashSet<>();
+
+		private long length;
+
+		/** Add a name, and return a violation if the call has become too large. */
+		public Optional<Violation> add(String name) {
+			if (this.names.add(name)) {
+				this.length += name.length();
+			}
+			if (this.names.size() > MAX_RESOURCES) {
+				return tooLarge(this.names.size() + " names", MAX_RESOURCES);
+			}
+			return (this.length > MAX_TOTAL_LENGTH)
+					? tooLarge(this.length + " characters in its names", MAX_TOTAL_LENGTH) : Optional.empty();
+		}
+
+		private static Optional<Violation> tooLarge(String amount, int limit) {
+			return Optional
+				.of(new Violation("has at least " + amount + ", but one call can lock at most " + limit, ACTION));
+		}
+
+		/** Return the names in the order in which they were first added. */
+		public List<String> toList() {
+			return ResourceList.of(this.names);
+		}
+
 	}
 
 	/** Thrown if an argument violates a rule. */
@@ -259,8 +336,7 @@ public final class LockRules {
 		private final Violation violation;
 
 		private InvalidValueException(String name, @Nullable Object value, Violation violation) {
-			super(name + " = " + MessageValues.format(value) + " " + violation.problem() + "; "
-					+ violation.action().substring(0, 1).toLowerCase(Locale.ROOT) + violation.action().substring(1));
+			super(name + " = " + MessageValues.format(value) + " " + violation.describe());
 			this.violation = violation;
 		}
 
