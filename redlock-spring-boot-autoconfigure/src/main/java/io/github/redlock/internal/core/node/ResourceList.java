@@ -56,7 +56,8 @@ public final class ResourceList extends AbstractList<String> implements RandomAc
 		return escaped.toString();
 	}
 
-	private static boolean isControl(char ch) {
+	/** Return whether a character can begin a new line or control a terminal. */
+	public static boolean isControl(int ch) {
 		int type = Character.getType(ch);
 		return type == Character.CONTROL || type == Character.LINE_SEPARATOR || type == Character.PARAGRAPH_SEPARATOR;
 	}

@@ -58,6 +58,11 @@ public final class MessageValues {
 				: (seconds % 3600 == 0) ? duration.toHours() + "h" : duration.toMinutes() + "m";
 	}
 
+	/** Return whether a text has a character that {@link #format} escapes. */
+	public static boolean needsEscaping(@Nullable String text) {
+		return text != null && text.chars().anyMatch(ResourceList::isControl);
+	}
+
 	/**
 	 * Describe an exception and its root cause, for a log message without a stack trace.
 	 * A wrapper alone can mislead. For example, Spring reports a missing privilege as
