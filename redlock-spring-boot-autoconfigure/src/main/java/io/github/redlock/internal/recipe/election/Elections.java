@@ -31,19 +31,22 @@ public final class Elections implements DefaultLeaderElection.Registry {
 
 	@Override
 	public void add(DefaultLeaderElection election) {
-		this.started.add(election);
 		String name = election.name();
+		if (this.started.add(election)) {
+			this.events.observe((observer) -> observer.electionStarted(name, () -> isLeader(name)));
+		}
 		if (this.closed) {
-			this.started.remove(election);
+			remove(election);
 			throw new IllegalStateException(
 					"Cannot start leader election '" + MessageValues.format(name) + "': this Redlock is closed");
 		}
-		this.events.observe((observer) -> observer.electionStarted(name, () -> isLeader(name)));
 	}
 
 	@Override
 	public void remove(DefaultLeaderElection election) {
-		this.started.remove(election);
+		if (this.started.remove(election)) {
+			this.events.observe((observer) -> observer.electionClosed(election.name()));
+		}
 	}
 
 	private boolean isLeader(String name) {
