@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockProperties.Credentials;
+import io.github.redlock.internal.redis.driver.AddressMistakes;
 import io.github.redlock.internal.redis.driver.RedisUrl;
 import org.jspecify.annotations.Nullable;
 
@@ -130,8 +131,12 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		for (String text : texts) {
 			RedlockProperties.Node node = RedlockProperties.Node.of(text);
 			int port = (node.port() != null) ? node.port() : defaultPort;
+			String entry = property + "[" + addresses.size() + "]";
+			if (node.host() != null) {
+				AddressMistakes.checkHost(entry, node.host(), node.port() != null);
+			}
 			rejectIf(!RedisUrl.isHost(node.host()) || port < 1 || port > RedisUrl.MAX_PORT,
-					property + "[" + addresses.size() + "] is not a valid address.",
+					entry + " is not a valid address.",
 					"Use the format host:port, such as redis1.example.com:" + defaultPort + ".");
 			addresses.add(new Address(String.valueOf(node.host()), port));
 		}
@@ -148,14 +153,15 @@ final class PropertiesRedlockConnectionDetails implements RedlockConnectionDetai
 		rejectIf(hasUrl && (hasHost || node.port() != null),
 				property + " has both a URL and " + (hasHost ? "a host" : "a port") + ".",
 				"Remove either the URL or the host and port.");
-		rejectIf(!hasUrl && !hasHost, property + " has neither a host nor a URL.", "Set " + property + ".host or "
-				+ property + ".url. Spring Boot does not merge lists from different"
+		rejectIf(!hasUrl && node.host() == null, property + " has neither a host nor a URL.", "Set " + property
+				+ ".host or " + property + ".url. Spring Boot does not merge lists from different"
 				+ " property sources, so use redlock.credentials.<name>.password to set a password separately.");
 		if (hasUrl) {
 			return RedisUrl.parse(property + ".url", String.valueOf(node.url()));
 		}
 		rejectIf(HOST_WITH_PORT.matcher(host).matches(), property + ".host must not include a port.",
 				"Set the port in " + property + ".port.");
+		AddressMistakes.checkHost(property, host, node.port() != null);
 		// Do not repeat the value, because a malformed address often contains a password.
 		rejectIf(!RedisUrl.isHost(host), property + " does not have a valid host name or IP address.",
 				"Use host:port, or a URL such as redis://user:password@host:port. In 'host', give only the name, and"

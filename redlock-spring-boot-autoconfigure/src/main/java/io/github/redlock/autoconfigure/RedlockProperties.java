@@ -31,7 +31,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * application's own Redis connection is used as the only node.
  * @param keyPrefix Prefix for all Redis keys and channels. Set to an empty string to
  * share locks with Redlock clients that use no prefix. Must not contain an unresolved
- * placeholder or a control character.
+ * placeholder, a control character or a comment, or begin or end with a space or a quote.
  * @param ttl Default time to live (TTL) of a lock. Must be a whole number of
  * milliseconds.
  * @param driftFactor Fraction of the TTL that is reserved for clock drift, from 0 to 0.5.
@@ -225,7 +225,8 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 	 * @param name Unique name of the node in logs, events and metrics. Defaults to
 	 * "host:port", preceded by the master name and "@" for Sentinel, or by "cluster@" for
 	 * a cluster.
-	 * @param host Redis server host. Cannot be combined with a URL.
+	 * @param host Redis server host. Cannot be combined with a URL. An IPv6 address whose
+	 * last group has four decimal digits needs an explicit port.
 	 * @param port Redis server port. Defaults to 6379. Cannot be combined with a URL.
 	 * @param url Connection URL, such as "redis://user:password@host:port/database". Use
 	 * "rediss://" for TLS. Cannot be combined with a host or port.

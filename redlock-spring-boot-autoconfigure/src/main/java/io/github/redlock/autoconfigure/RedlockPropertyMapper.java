@@ -24,6 +24,7 @@ import io.github.redlock.internal.core.options.LockOverrides;
 import io.github.redlock.internal.core.options.LockRules.InvalidValueException;
 import io.github.redlock.internal.core.options.LockRules.UnitRule;
 import io.github.redlock.internal.core.options.MessageValues;
+import io.github.redlock.internal.core.options.PrefixMistakes;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.BindResult;
@@ -53,9 +54,9 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 		NodeCredentials.check(this.properties);
 		// In-memory locks are not shared, so a test needs no variable of a deployment.
 		if (this.properties.mode() != Mode.IN_MEMORY) {
-			checkPrefix("redlock.key-prefix", this.properties.keyPrefix());
+			PrefixMistakes.check("redlock.key-prefix", this.properties.keyPrefix());
 			this.properties.sets()
-				.forEach((name, set) -> checkPrefix("redlock.sets." + name + ".key-prefix", set.keyPrefix()));
+				.forEach((name, set) -> PrefixMistakes.check("redlock.sets." + name + ".key-prefix", set.keyPrefix()));
 		}
 		applyTo(new DefaultRedlockBuilder(), null);
 		this.properties.sets().keySet().forEach((set) -> applyTo(new DefaultRedlockBuilder(), set));
@@ -67,29 +68,6 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 					"Reduce redlock.ttl, and let locks be renewed. Alternatively, set redlock.restart-quarantine to at least"
 							+ " the longest TTL in use, but a restarted node then grants no lock for that time. If the servers have"
 							+ " appendonly yes, appendfsync always and io-threads 1, you can set it to 0.");
-		}
-	}
-
-	/**
-	 * Reject a prefix that a missing or badly written variable has changed. Spring Boot
-	 * binds a placeholder without a value as it is written, and that text is a valid
-	 * prefix with a hash tag. No other text property needs this check, because a
-	 * placeholder in it is either invalid or does not move the locks.
-	 */
-	private static void checkPrefix(String property, @Nullable String prefix) {
-		if (prefix == null) {
-			return;
-		}
-		String setting = property + " = " + MessageValues.format(prefix);
-		String consequence = ", so this instance would not see the locks of instances that have the intended prefix.";
-		if (prefix.contains("${")) {
-			throw new RedlockConfigurationException(setting + " contains a placeholder that has no value" + consequence,
-					"Set the property or environment variable of the placeholder to the same value as on the other instances.");
-		}
-		if (prefix.chars().anyMatch(Character::isISOControl)) {
-			throw new RedlockConfigurationException(
-					setting + " contains a line break or another control character" + consequence,
-					"Remove that character. If the value comes from a file or a secret, check that it does not end with a line break.");
 		}
 	}
 
@@ -205,7 +183,7 @@ record RedlockPropertyMapper(RedlockProperties properties, Environment environme
 	 */
 	static void checkUnit(Binder binder, ConfigurationPropertyName name, UnitRule rule) {
 		String text = binder.bind(name, Bindable.of(Object.class)).map(Object::toString).orElseGet(() -> "").trim();
-		if (text.matches("\\d{1,18}") && rule.needsUnit(Long.parseLong(text))) {
+		if (text.matches("\\+?0*\\d{1,18}") && rule.needsUnit(Long.parseLong(text))) {
 			throw new RedlockConfigurationException(
 					name + " = " + text + " has no unit, so it would be read as milliseconds.",
 					"Add a unit: " + text + "s for seconds, or " + text + "ms for milliseconds.");

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -73,10 +74,25 @@ class PlaceholderTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "shop-${app.env}:", "shop-${app.region:eu}:", "{${app.env}}:", "", "\"shop:\"", "$shop:" })
+	@ValueSource(strings = { "shop-${app.env}:", "shop-${app.region:eu}:", "{${app.env}}:", "", "$shop:", "my shop:",
+			"shop#1:", "#shop:", "o'brien:" })
 	void acceptsCorrectPrefix(String prefix) {
 		assertStarts(
 				Map.of("redlock.key-prefix", prefix, "redlock.sets.other.key-prefix", prefix, "app.env", "production"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "redlock.key-prefix", "redlock.sets.other.key-prefix" })
+	void rejectsPrefixWithSpaceQuotesOrComment(String property) {
+		Map.of("shop: ", "with a space", " shop:", "with a space", "shop:\u00a0", "with a space", "\"shop:\"", "quotes",
+				"'shop:'", "quotes", "\"\"", "quotes", "shop: # production", "comment", "# none", "comment")
+			.forEach((prefix, cause) -> assertRejected(Map.of(property, prefix), property + " = " + prefix, cause,
+					"stop all of them first"));
+	}
+
+	@Test
+	void builderKeepsPrefixThatPropertyCannotHave() {
+		assertThat(new DefaultRedlockBuilder().keyPrefix("\"shop:\" ").keyPrefix()).isEqualTo("\"shop:\" ");
 	}
 
 	@Test

@@ -65,12 +65,20 @@ class RedlockBeanTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "max-hold=3600", "max-hold=86400", "restart-quarantine=3600", "ttl=30", "ttl=3600",
-			"wait-time=5", "command-timeout=1" })
+			"wait-time=5", "command-timeout=1", "ttl=+10", "retry.delay=+1", "locks.order.max-hold=+60" })
 	void implausibleDurationWithoutUnitIsRejected(String property) {
 		this.runner.withPropertyValues("redlock." + property)
 			.run((context) -> assertThat(context).getFailure()
 				.hasStackTraceContaining("redlock." + property.replace("=", " = ") + " has no unit")
 				.hasStackTraceContaining("Add a unit"));
+	}
+
+	@Test
+	void durationCanHavePlusSign() {
+		this.runner.withPropertyValues("redlock.ttl=+10s", "redlock.wait-time=+1500")
+			.run((context) -> assertThat(context.getBean(RedlockProperties.class))
+				.extracting((each) -> each.ttl().toMillis(), (each) -> each.waitTime().toMillis())
+				.containsExactly(10_000L, 1500L));
 	}
 
 	@Test

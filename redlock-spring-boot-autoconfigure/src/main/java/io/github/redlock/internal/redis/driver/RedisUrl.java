@@ -52,13 +52,27 @@ public record RedisUrl(boolean tls, String host, int port, @Nullable String user
 	}
 
 	public static RedisUrl parse(String property, String text) {
-		if (MULTIPLE_URLS.matcher(text).find()) {
+		String trimmed = text.trim();
+		if (MULTIPLE_URLS.matcher(trimmed).find() && !trimmed.endsWith(",")) {
 			throw new RedlockConfigurationException(property + " contains more than one URL.",
 					"Use a separate entry for each node, or set redlock.nodes to a comma-separated list of URLs.");
 		}
+		RedisUrl url;
+		try {
+			url = read(property, trimmed);
+		}
+		catch (RedlockConfigurationException ex) {
+			AddressMistakes.explainUrl(property, trimmed);
+			throw ex;
+		}
+		AddressMistakes.checkNumericHost(property, url.host());
+		return url;
+	}
+
+	private static RedisUrl read(String property, String text) {
 		URI uri;
 		try {
-			uri = new URI(text.trim());
+			uri = new URI(text);
 		}
 		catch (URISyntaxException ex) {
 			// Do not attach the original exception as the cause, because its message
