@@ -22,9 +22,8 @@ import java.util.Optional;
  * {@link LockMode#EXCLUSIVE}
  * @param permitsInUse the number of semaphore permits in use, or 0 for an exclusive lock
  * or a read lock. The nodes do not store the size of a semaphore
- * @param holders the number of holders, from 1 to 1,000; further holders are not
- * reported. Readers in one application instance that arrive within a short time can share
- * a lock value, and then count as one holder
+ * @param holders the number of holders, at least 1. Readers in one application instance
+ * that arrive within a short time can share a lock value, and then count as one holder
  * @param owners the owner of each holder, sorted. An application instance with several
  * holders appears once per holder. A holder is omitted if its lock value does not include
  * an owner

@@ -99,6 +99,21 @@ class InspectionIT {
 	}
 
 	@Test
+	void reportsAllHoldersOfLargeSemaphore() {
+		Redlock redlock = client("redlock:", "me", this.opened.add(new RedisServers(3)));
+		LockOptions options = WAITING.toBuilder().permits(2100).build();
+		IntStream.range(0, 2050).forEach((i) -> redlock.acquire("seats", options));
+		redlock.acquire("seats", options.withTtl(Duration.ofHours(1)));
+		assertThat(redlock.getSemaphore("seats", 2100).availablePermits()).isEqualTo(49);
+		LockInfo info = redlock.inspect("seats").orElseThrow();
+		assertThat(info.holders()).isEqualTo(2051);
+		assertThat(info.owners()).hasSize(2051);
+		assertThat(info.remainingTtl().orElseThrow()).isGreaterThan(TTL);
+		assertThat(redlock.forceRelease("seats")).isTrue();
+		assertThat(redlock.inspect("seats")).isEmpty();
+	}
+
+	@Test
 	void treatsPrefixesLiterallyAndScansAllPages() {
 		RedisServers servers = this.opened.add(new RedisServers(1));
 		try (Jedis jedis = servers.server(0).connect()) {

@@ -164,7 +164,7 @@ final class SimulatedServer implements ScriptedRedis.Witness {
 		LockKeys keys = new LockKeys("");
 		this.forced.add(value);
 		ImmediateLockNode.run(Invocation.withSource(new QueryCall(LockScript.INSPECT,
-				List.of(resource, keys.queueKey(resource), keys.revocationKey(resource)),
+				List.of(resource, keys.queueKey(resource), keys.revocationKey(resource)), "0",
 				DigestUtils.sha1DigestAsHex(value), Long.toString(revokedFor.toMillis()))), this.redis);
 	}
 

@@ -6,7 +6,9 @@
 package io.github.redlock.internal.redis;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,6 +36,12 @@ import io.github.redlock.internal.redis.script.ScriptCall;
  */
 final class NodeInspector implements Inspectable {
 
+	/** The start of the first page of holders, and of the page after the last one. */
+	private static final String NO_PAGE = "0";
+
+	/** Ends an inspection that cannot catch up with the holders that keep arriving. */
+	private static final int MAX_HOLDER_PAGES = 1000;
+
 	private final ScriptLockNode node;
 
 	private final LockKeys keys;
@@ -51,12 +59,12 @@ final class NodeInspector implements Inspectable {
 
 	@Override
 	public CompletableFuture<State> inspect(String resource) {
-		return inspect(resource, this::send);
+		return readPages(resource, this::send, NO_PAGE, 1, new LinkedHashMap<>());
 	}
 
 	@Override
 	public CompletableFuture<State> inspectInOrder(String resource) {
-		return inspect(resource, this.node::send);
+		return readPages(resource, this.node::send, NO_PAGE, 1, new LinkedHashMap<>());
 	}
 
 	@Override
@@ -68,7 +76,7 @@ final class NodeInspector implements Inspectable {
 			.mapToLong(Holder::ttlMillis)
 			.max()
 			.orElse(0);
-		return inspect(resource, this.node::send, digests, Long.toString(millis))
+		return inspect(resource, this.node::send, NO_PAGE, digests, Long.toString(millis))
 			.thenRun(() -> notifyNextWaiter(resource));
 	}
 
@@ -83,19 +91,40 @@ final class NodeInspector implements Inspectable {
 		});
 	}
 
-	/** Run {@code inspect.lua}, using the given function to send the script call. */
-	private CompletableFuture<State> inspect(String resource, Consumer<ScriptCall> transport, String... arguments) {
-		List<String> keys = List.of(this.keys.lockKey(resource), this.keys.queueKey(resource),
-				this.keys.revocationKey(resource));
-		return query(transport, new QueryCall(LockScript.INSPECT, keys, arguments))
-			.thenApply((reply) -> new State(reply.stream().skip(1).map(NodeInspector::parseHolder).toList(),
-					Integer.parseInt(reply.get(0))));
+	/**
+	 * Read the remaining pages of holders, one after the other.
+	 * @param holders the holders so far, by permit index or else by ID. A permit that
+	 * changes hands between two pages therefore counts only once
+	 */
+	private CompletableFuture<State> readPages(String resource, Consumer<ScriptCall> transport, String start, int page,
+			Map<String, Holder> holders) {
+		if (page > MAX_HOLDER_PAGES) {
+			return CompletableFuture
+				.failedFuture(new IllegalStateException("the resource has too many holders to list"));
+		}
+		return inspect(resource, transport, start).thenCompose((reply) -> {
+			reply.stream().skip(2).forEach((text) -> addHolder(text, holders));
+			String next = reply.get(1);
+			return next.equals(NO_PAGE)
+					? CompletableFuture
+						.completedFuture(new State(List.copyOf(holders.values()), Integer.parseInt(reply.get(0))))
+					: readPages(resource, transport, next, page + 1, holders);
+		});
 	}
 
-	private static Holder parseHolder(String text) {
-		String[] fields = text.split(" ", 4);
-		long ttl = Long.parseLong(fields[2]);
-		return new Holder(fields[0], Kind.valueOf(fields[1]), (ttl >= 0) ? ttl : Long.MAX_VALUE, fields[3]);
+	/** Run {@code inspect.lua}, using the given function to send the script call. */
+	private CompletableFuture<List<String>> inspect(String resource, Consumer<ScriptCall> transport,
+			String... arguments) {
+		List<String> keys = List.of(this.keys.lockKey(resource), this.keys.queueKey(resource),
+				this.keys.revocationKey(resource));
+		return query(transport, new QueryCall(LockScript.INSPECT, keys, arguments));
+	}
+
+	private static void addHolder(String text, Map<String, Holder> holders) {
+		String[] fields = text.split(" ", 5);
+		long ttl = Long.parseLong(fields[3]);
+		Holder holder = new Holder(fields[1], Kind.valueOf(fields[2]), (ttl >= 0) ? ttl : Long.MAX_VALUE, fields[4]);
+		holders.put((holder.kind() == Kind.PERMIT) ? fields[0] : holder.id(), holder);
 	}
 
 	@Override

@@ -59,6 +59,9 @@ class LockScriptTests {
 	/** The number of expired holders or waiters that one request removes. */
 	private static final int MAX_EXPIRED = 50;
 
+	/** The number of holders that one inspection call lists. */
+	private static final int PAGE_SIZE = 1000;
+
 	private long now = 1_700_000_000_000L;
 
 	private final ScriptedRedis server = new ScriptedRedis(() -> this.now);
@@ -468,6 +471,50 @@ class LockScriptTests {
 			assertNotified("4");
 			assertThat(state()).isEqualTo(new State(List.of(), 1));
 			IntStream.of(1, 2).forEach((i) -> assertThat(send(REPAIR, reader(i, LONG))).isInstanceOf(Vote.Held.class));
+		}
+
+		@ParameterizedTest
+		@ValueSource(ints = { PAGE_SIZE, PAGE_SIZE + 100 })
+		void allReadersAreListedInPagesAndRevoked(int readers) {
+			// Readers with the same expiry time straddle the end of the first page.
+			IntStream.range(0, readers).forEach((i) -> grant(ACQUIRE, reader(i, LONG + i / 7)));
+			List<Holder> seen = holders();
+			assertThat(seen).hasSize(readers);
+			assertThat(LockScriptTests.this.server.longestReply()).isLessThanOrEqualTo(2 * (PAGE_SIZE + 7));
+			revoke(seen);
+			assertThat(holders()).isEmpty();
+			assertThat(send(REPAIR, reader(readers - 1, LONG))).isInstanceOf(Vote.Held.class);
+		}
+
+		@Test
+		void forcedReleaseFindsItsHolderBehindPageOfNewerOnes() {
+			grant(ACQUIRE, reader(0, LONG));
+			List<Holder> seen = holders();
+			IntStream.rangeClosed(1, PAGE_SIZE).forEach((i) -> grant(ACQUIRE, reader(i, SHORT)));
+			revoke(seen);
+			assertThat(holders()).isEmpty();
+		}
+
+		@Test
+		void holdersThatChangeBetweenPagesCountOnce() {
+			int permits = PAGE_SIZE + 1;
+			IntStream.rangeClosed(1, permits).forEach((i) -> grant(ACQUIRE, permit(i, permits, SHORT + i)));
+			LockScriptTests.this.server.setWitness(new ScriptedRedis.Witness() {
+
+				private boolean changed;
+
+				@Override
+				public void ran(String script, byte[][] arguments, Object result) {
+					if (!this.changed) {
+						this.changed = true;
+						grant(EXTEND, permit(1, permits, LONG));
+						grant(RELEASE, permit(2, permits, LONG));
+						grant(ACQUIRE, rival(permit(2, permits, LONG)));
+					}
+				}
+
+			});
+			assertThat(holders()).hasSize(permits).filteredOn((holder) -> holder.ttlMillis() == LONG).hasSize(2);
 		}
 
 		@Test
