@@ -48,7 +48,8 @@ public final class ContentionSimulation implements LongFunction<String> {
 
 		ONE_LOCK, READERS_WITH_SLOW_CLOCKS, PERMITS, NODE_DOWN, DEAD_WAITERS, IMPATIENT_WAITERS, CLIENT_THAT_CANNOT_WIN,
 		SIMULTANEOUS_CALLERS, MANY_THREADS, NESTED_LOCKS, SLOW_POLLERS, FOREIGN_KEY_ON_ONE_NODE, PERMIT_HANDOFF,
-		PERMITS_WITH_PARTITIONS, LOOPING_PAIRS, LONG_WRITES;
+		PERMITS_WITH_PARTITIONS, LOOPING_PAIRS, LONG_WRITES, LONG_PERMITS, LONG_PERMITS_WITHOUT_NOTIFICATIONS,
+		LONG_PERMITS_WITH_CRASH;
 
 		static Situation of(long seed) {
 			return values()[(int) (seed % values().length)];
@@ -85,6 +86,14 @@ public final class ContentionSimulation implements LongFunction<String> {
 
 		private static final LockOptions PERMIT = EXCLUSIVE.toBuilder().permits(Scenario.PERMITS).build();
 
+		/** Enough permits that most waiters of a process can skip polls. */
+		private static final int MANY_PERMITS = 8;
+
+		private static final LockOptions LONG_PERMIT = EXCLUSIVE.toBuilder()
+			.permits(MANY_PERMITS)
+			.waitTime(Duration.ofSeconds(12))
+			.build();
+
 		private static final LockOptions NO_WAIT = EXCLUSIVE.toBuilder().waitTime(Duration.ZERO).build();
 
 		private final World world = new World(false);
@@ -101,6 +110,8 @@ public final class ContentionSimulation implements LongFunction<String> {
 		private final List<Waiter> waiters = new ArrayList<>();
 
 		private int maxOvertakes;
+
+		private long minHold = 1;
 
 		private long maxWait = Long.MAX_VALUE;
 
@@ -144,7 +155,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 		private String run(Situation situation) {
 			arrange(situation);
 			this.world.runUntil(ms(switch (situation) {
-				case LONG_WRITES -> 15_000;
+				case LONG_WRITES, LONG_PERMITS, LONG_PERMITS_WITHOUT_NOTIFICATIONS, LONG_PERMITS_WITH_CRASH -> 15_000;
 				case SLOW_POLLERS, DEAD_WAITERS -> 5000;
 				default -> 2000;
 			}));
@@ -242,6 +253,23 @@ public final class ContentionSimulation implements LongFunction<String> {
 					}
 					this.maxScriptsPerGrant = 30;
 				}
+				case LONG_PERMITS -> exhaustPermits(ms(50));
+				case LONG_PERMITS_WITHOUT_NOTIFICATIONS ->
+					// A rejection answers the polls of 100ms, and a pause takes up to
+					// 300ms.
+					exhaustPermits(ms(450))
+						.forEach((process) -> process.links().forEach((link) -> link.losingNotifications = true));
+				case LONG_PERMITS_WITH_CRASH -> {
+					SimulatedProcess victim = start(0);
+					for (int i = 0; i < MANY_PERMITS; i++) {
+						victim.schedule(ms(200), () -> acquire(victim, List.of(RESOURCE), LONG_PERMIT,
+								(lock) -> require(false, "a waiter has ended before its crash")));
+					}
+					this.world.schedule(ms(2500), victim::end);
+					// Each turn of a crashed waiter lasts until the first poll after
+					// 500ms.
+					exhaustPermits(ms(900));
+				}
 				case NESTED_LOCKS -> {
 					nest(start(0));
 					SimulatedProcess process = start(0);
@@ -295,6 +323,29 @@ public final class ContentionSimulation implements LongFunction<String> {
 			return process;
 		}
 
+		/**
+		 * Let one process hold all permits for three seconds, and two others compete for
+		 * them. Their callers wait long enough to skip polls.
+		 */
+		private List<SimulatedProcess> exhaustPermits(long maxIdle) {
+			SimulatedProcess first = start(0);
+			List<SimulatedProcess> others = List.of(start(0), start(0));
+			this.minHold = ms(3000);
+			for (int i = 0; i < MANY_PERMITS; i++) {
+				first.execute(() -> acquire(first, List.of(RESOURCE), LONG_PERMIT,
+						(lock) -> hold(first, lock, this.minHold, () -> work(first, LONG_PERMIT, 1000))));
+				for (SimulatedProcess process : others) {
+					process.schedule(WARM_UP + this.random.nextLong(ms(1000)), () -> work(process, LONG_PERMIT, 1000));
+				}
+			}
+			this.maxIdle = maxIdle;
+			// Each permit serves two other callers first.
+			this.maxWait = 2 * (this.minHold + ms(1000)) + 3 * maxIdle;
+			// Without skipped polls, a grant costs about 45 scripts.
+			this.maxScriptsPerGrant = 38;
+			return others;
+		}
+
 		private void startWorkers(int count, LockOptions options) {
 			for (int i = 0; i < count; i++) {
 				work(start(0), options, 20);
@@ -320,7 +371,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 				require(waiter.since < WARM_UP || waited <= this.maxWait,
 						"long wait: a caller of " + process + " has waited for " + waited / ms(1) + " ms");
 				checkOvertaking(waiter);
-				hold(process, lock, 1 + this.random.nextLong(ms(maxHoldMillis)), next);
+				hold(process, lock, this.minHold + this.random.nextLong(ms(maxHoldMillis)), next);
 			});
 		}
 
@@ -390,6 +441,8 @@ public final class ContentionSimulation implements LongFunction<String> {
 			this.grants++;
 			this.idle = false;
 			Holder holder = this.oracle.granted(process, null, lock, true);
+			require(Permits.of(lock) != MANY_PERMITS || this.oracle.holders().size() <= MANY_PERMITS,
+					"more holders than permits");
 			process.schedule(nanos, () -> {
 				this.oracle.releasing(holder);
 				lock.releaseAsync().thenRun(next);
@@ -397,12 +450,17 @@ public final class ContentionSimulation implements LongFunction<String> {
 		}
 
 		private void checkOvertaking(Waiter winner) {
-			for (Waiter waiter : this.waiters) {
-				boolean bothRead = waiter.permits == LockRequest.SHARED && winner.permits == LockRequest.SHARED;
-				if (!bothRead && winner.since > WARM_UP && winner.since > waiter.since + ENQUEUE_TIME) {
-					require(++waiter.overtakes <= this.maxOvertakes,
-							"overtaking: " + waiter.overtakes + " later callers passed a waiter of " + waiter.process);
-				}
+			List<Waiter> passed = this.waiters.stream()
+				.filter((waiter) -> waiter.permits != LockRequest.SHARED || winner.permits != LockRequest.SHARED)
+				.filter((waiter) -> winner.since > WARM_UP && winner.since > waiter.since + ENQUEUE_TIME)
+				.toList();
+			if (winner.permits == MANY_PERMITS && this.oracle.holders().size() + passed.size() < MANY_PERMITS) {
+				// The winner has left a free permit for each earlier waiter.
+				return;
+			}
+			for (Waiter waiter : passed) {
+				require(++waiter.overtakes <= this.maxOvertakes,
+						"overtaking: " + waiter.overtakes + " later callers passed a waiter of " + waiter.process);
 			}
 		}
 
@@ -410,7 +468,7 @@ public final class ContentionSimulation implements LongFunction<String> {
 			long now = this.world.now();
 			long holders = this.oracle.holders().size();
 			boolean usable = this.waiters.stream()
-				.anyMatch((waiter) -> holders < ((waiter.permits == Scenario.PERMITS) ? waiter.permits : 1));
+				.anyMatch((waiter) -> holders < ((waiter.permits != LockRequest.SHARED) ? waiter.permits : 1));
 			require(now < WARM_UP || now - this.idleSince <= this.maxIdle || !this.idle,
 					"idle: the lock was free for " + (now - this.idleSince) / ms(1) + " ms while callers waited");
 			if (!usable || !this.idle || now < WARM_UP) {

@@ -277,6 +277,15 @@ class LockScriptTests {
 		}
 
 		@Test
+		void waiterBehindReservedPermitLearnsNextExpiry() {
+			grant(ACQUIRE, permit(1, 2, 100));
+			grant(ACQUIRE, permit(2, 2, LONG));
+			assertHeld(waiting(rival(permit(1, 2, LONG)), 1, LONG), 100);
+			grant(RELEASE, permit(2, 2, LONG));
+			assertHeld(waiting(rival(permit(2, 2, LONG)), 2, LONG), 100);
+		}
+
+		@Test
 		void freedPermitIsOfferedToOneWaiter() {
 			grant(ACQUIRE, permit(1, 2, SHORT));
 			grant(ACQUIRE, permit(2, 2, LONG));

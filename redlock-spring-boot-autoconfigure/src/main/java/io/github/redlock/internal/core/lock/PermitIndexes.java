@@ -55,13 +55,22 @@ final class PermitIndexes {
 		return free(rejected.votesOf(Vote.Taken.class), rejected.request.maxHolders()).findAny().isPresent();
 	}
 
+	/** Return how many indexes are in use on any node that voted {@code Taken}. */
+	static int countInUse(VotingRound rejected) {
+		return taken(rejected.votesOf(Vote.Taken.class)).bitCount();
+	}
+
+	private static BigInteger taken(List<Vote.Taken> votes) {
+		return votes.stream().map(Vote.Taken::bitmap).reduce(BigInteger.ZERO, BigInteger::or);
+	}
+
 	private static int pickFree(List<Vote.Taken> votes, int permits, RandomGenerator random) {
 		int[] free = free(votes, permits).toArray();
 		return (free.length > 0) ? free[random.nextInt(free.length)] : 0;
 	}
 
 	private static IntStream free(List<Vote.Taken> votes, int permits) {
-		BigInteger taken = votes.stream().map(Vote.Taken::bitmap).reduce(BigInteger.ZERO, BigInteger::or);
+		BigInteger taken = taken(votes);
 		return IntStream.rangeClosed(1, votes.isEmpty() ? 0 : permits).filter((index) -> !taken.testBit(index));
 	}
 

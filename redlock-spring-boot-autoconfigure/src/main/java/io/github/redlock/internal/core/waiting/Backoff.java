@@ -28,7 +28,7 @@ public final class Backoff {
 
 	/**
 	 * The maximum number of consecutive immediate retries with a higher fencing token or
-	 * another permit index.
+	 * another permit index, unless more permits are in use each time.
 	 */
 	static final int MAX_CORRECTIONS = 5;
 
@@ -64,6 +64,8 @@ public final class Backoff {
 	private int retries;
 
 	private int corrections;
+
+	private int mostPermitsInUse;
 
 	private long minWaitNanos;
 
@@ -150,8 +152,17 @@ public final class Backoff {
 	/**
 	 * Count an immediate retry with a higher fencing token or another permit index, and
 	 * return whether the retry is still allowed.
+	 * <p>
+	 * In a burst of callers, some request the same index in each round, and a few are
+	 * unlucky many times in a row. The count therefore restarts while the semaphore is
+	 * filling up, which cannot go on forever.
+	 * @param permitsInUse the number of permits that the nodes have reported, or zero
 	 */
-	public boolean tryCorrection() {
+	public boolean tryCorrection(int permitsInUse) {
+		if (permitsInUse > this.mostPermitsInUse) {
+			this.mostPermitsInUse = permitsInUse;
+			this.corrections = 0;
+		}
 		return ++this.corrections <= MAX_CORRECTIONS;
 	}
 
@@ -164,6 +175,7 @@ public final class Backoff {
 	public long nextPauseNanos(long nanosUntilFree, int polling, long now, RandomGenerator random) {
 		this.retries++;
 		this.corrections = 0;
+		this.mostPermitsInUse = 0;
 		long pause = jitteredDelayNanos(this.settings, random);
 		long budgeted = polling * NANOS_PER_POLL;
 		if (budgeted > pause) {
@@ -174,11 +186,17 @@ public final class Backoff {
 			pause = budgeted + ALIGNMENT_NANOS - Math.floorMod(now + budgeted, ALIGNMENT_NANOS);
 		}
 		if (nanosUntilFree > 0 && nanosUntilFree < pause) {
-			// Retry just after the holder's keys expire. Add a millisecond, because that
-			// is the precision of key expiry in Redis.
-			pause = nanosUntilFree + MIN_PAUSE_NANOS;
+			pause = pauseUntilExpiry(nanosUntilFree);
 		}
 		return this.boundedByTime ? Math.min(pause, remainingNanos(now)) : pause;
+	}
+
+	/**
+	 * Return the pause that ends just after a key has expired. It is a millisecond
+	 * longer, because that is the precision of key expiry in Redis.
+	 */
+	static long pauseUntilExpiry(long nanosUntilFree) {
+		return nanosUntilFree + MIN_PAUSE_NANOS;
 	}
 
 	/**

@@ -20,11 +20,17 @@ import org.jspecify.annotations.Nullable;
  * ranks it among the waiters of all processes. A caller that may not wait starts without
  * either place.
  * <p>
- * All waiting readers are active, so during a long write, hundreds of them would ask the
- * nodes the same question. A reader therefore {@linkplain #maySkipPoll skips a poll} if
- * the nodes have just rejected an earlier reader of this process. It still has its own
- * ticket, so it keeps its rank and receives its own notifications. During an outage, no
- * reader is rejected, so each one polls and sees the outage itself.
+ * All waiting readers are active, and so is one waiter for each permit of a semaphore.
+ * Hundreds of them would ask the nodes the same question. Such a waiter therefore
+ * {@linkplain #maySkipPoll skips a poll} if the nodes have just rejected an earlier
+ * waiter of this process. It still has its own ticket, so it keeps its rank and receives
+ * its own notifications. During an outage, no waiter is rejected, so each one polls and
+ * sees the outage itself.
+ * <p>
+ * The nodes cannot announce that a permit has expired, which is how each permit with a
+ * minimum hold time ends. Only the first waiter of this process {@linkplain #nextPollAt
+ * polls at that time}. Its request makes the nodes notify the waiters whose turn has
+ * come.
  * <p>
  * Not thread-safe.
  */
@@ -33,14 +39,14 @@ public final class QueuePosition {
 	private static final long NO_TICKET = 0;
 
 	/**
-	 * How long a reader must have waited before it skips polls. Shorter waits cost
+	 * How long a caller must have waited before it skips polls. Shorter waits cost
 	 * little, and their entries should expire soon after a crash.
 	 */
 	private static final long LONG_WAIT_NANOS = Duration.ofSeconds(1).toNanos();
 
 	/**
-	 * For how long after each attempt such a reader may skip polls. A poll also renews
-	 * the reader's entries on the nodes, so these must last that much longer.
+	 * For how long after each attempt such a caller may skip polls. A poll also renews
+	 * the caller's entries on the nodes, so these must last that much longer.
 	 */
 	private static final long SKIP_NANOS = Duration.ofSeconds(3).toNanos();
 
@@ -117,26 +123,60 @@ public final class QueuePosition {
 		if (!hasTicket()) {
 			return null;
 		}
-		long skip = (this.settings.isRead() && now - backoff.startedAt() >= LONG_WAIT_NANOS) ? SKIP_NANOS : 0;
+		long skip = (this.settings.maxHolders() > 1 && now - backoff.startedAt() >= LONG_WAIT_NANOS) ? SKIP_NANOS : 0;
 		this.skipUntil = now + skip;
 		return this.queues.register(this.ticket, this.waiter,
 				backoff.entryLifetime(this.queues.countPolling()).plusNanos(skip));
 	}
 
-	/** Record that the nodes have rejected and queued the caller. */
-	public void recordRejection(long now) {
-		if (this.queue != null && this.settings.isRead()) {
-			this.queue.recordRejectedReader(this.ticket, now);
+	/**
+	 * Record that the nodes have rejected and queued the caller.
+	 * @param hadTurn whether it was the caller's turn on any node
+	 * @param nanosUntilFree the time until the keys that block the caller expire, or zero
+	 */
+	public void recordRejection(boolean hadTurn, long nanosUntilFree, long now) {
+		if (this.queue == null || this.settings.maxHolders() == 1) {
+			return;
 		}
+		if (sharesExpiry() && nanosUntilFree > 0) {
+			this.queue.rejections.recordExpiry(now + Backoff.pauseUntilExpiry(nanosUntilFree));
+		}
+		if (hadTurn && this.settings.isSemaphore()) {
+			// The caller may only have lost the race for an index, which says nothing
+			// about later waiters. Its node keeps it only briefly, so it must poll.
+			this.skipUntil = now;
+		}
+		else {
+			this.queue.rejections.record(this.ticket, now);
+		}
+	}
+
+	/** Return whether the first waiter of this process watches the expiry for all. */
+	public boolean sharesExpiry() {
+		return this.queue != null && this.settings.isSemaphore();
+	}
+
+	/**
+	 * Return the end of a pause, which is early if the caller is the first waiter and a
+	 * permit expires before then.
+	 * @param attemptedAt the start of the caller's last attempt, which has already seen
+	 * any earlier expiry
+	 */
+	public long nextPollAt(long dueAt, long attemptedAt) {
+		if (this.queue == null || !sharesExpiry() || !this.queue.isFirst(this.waiter)) {
+			return dueAt;
+		}
+		long expiry = this.queue.rejections.nextExpiry().orElse(dueAt);
+		return (expiry - attemptedAt > 0 && expiry - dueAt < 0) ? expiry : dueAt;
 	}
 
 	/**
 	 * Return whether a poll is unnecessary: the caller's entries on the nodes need no
-	 * renewal yet, and whatever has just blocked an earlier reader blocks it too.
+	 * renewal yet, and whatever has just blocked an earlier waiter blocks it too.
 	 */
 	public boolean maySkipPoll(long now) {
-		return hasTicket() && this.skipUntil - now > 0 && this.queue != null
-				&& this.queue.isBehindRejectedReader(this.ticket, now);
+		return hasTicket() && this.skipUntil - now > 0 && this.queue != null && !this.queue.isFirst(this.waiter)
+				&& this.queue.rejections.isBehindRejected(this.ticket, now);
 	}
 
 	/**

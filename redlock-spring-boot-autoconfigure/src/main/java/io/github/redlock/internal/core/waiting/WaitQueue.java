@@ -54,12 +54,7 @@ public final class WaitQueue {
 
 	private static final int MAX_FREED_INDEXES = 64;
 
-	/**
-	 * How long the rejection of a reader also answers the polls of later readers. If a
-	 * notification is lost, this time plus one default pause must stay below the 500ms
-	 * for which the nodes keep a waiter whose turn has come.
-	 */
-	private static final long REJECTION_NANOS = Duration.ofMillis(100).toNanos();
+	final Rejections rejections = new Rejections();
 
 	private final TimeSource time;
 
@@ -89,13 +84,6 @@ public final class WaitQueue {
 	@GuardedBy("this")
 	private Duration readerTtl = Duration.ZERO;
 
-	/** The ticket of the earliest reader that the nodes have recently rejected. */
-	@GuardedBy("this")
-	private long rejectedTicket = Long.MAX_VALUE;
-
-	@GuardedBy("this")
-	private long rejectedAt;
-
 	@GuardedBy("this")
 	private boolean removed;
 
@@ -120,6 +108,10 @@ public final class WaitQueue {
 		return this.active.contains(waiter);
 	}
 
+	synchronized boolean isFirst(Waiter waiter) {
+		return !this.active.isEmpty() && this.active.iterator().next() == waiter;
+	}
+
 	/**
 	 * Add an active reader to those that can share the next lock value, if there is room
 	 * and its TTL matches.
@@ -134,18 +126,6 @@ public final class WaitQueue {
 	/** Return whether a reader is waiting for the attempt of an earlier reader. */
 	synchronized boolean isFollowing(Waiter reader) {
 		return this.readers.indexOf(reader) > 0;
-	}
-
-	/** Record a rejection, unless that of an earlier reader already implies it. */
-	synchronized void recordRejectedReader(long ticket, long now) {
-		if (!isBehindRejectedReader(ticket, now)) {
-			this.rejectedTicket = ticket;
-			this.rejectedAt = now;
-		}
-	}
-
-	synchronized boolean isBehindRejectedReader(long ticket, long now) {
-		return this.rejectedTicket < ticket && now - this.rejectedAt < REJECTION_NANOS;
 	}
 
 	public synchronized boolean hasWaiters() {
@@ -172,6 +152,7 @@ public final class WaitQueue {
 	void leave(Waiter waiter, @Nullable LockValue won) {
 		List<Waiter> activated;
 		synchronized (this) {
+			boolean watchedExpiry = this.rejections.nextExpiry().isPresent() && isFirst(waiter);
 			this.active.remove(waiter);
 			this.inactive.remove(waiter);
 			if (won != null && Handoff.isAllowed(won, this.time.nanoTime())) {
@@ -179,6 +160,10 @@ public final class WaitQueue {
 						this.time.scheduleForWaiter(Handoff.MAX_NANOS, () -> forget(won).forEach(Waiter::wake)));
 			}
 			activated = activateSuccessors();
+			if (watchedExpiry && !this.active.isEmpty()) {
+				// The next waiter must now set its timer for the expiry.
+				activated.add(this.active.iterator().next());
+			}
 			int position = this.readers.indexOf(waiter);
 			this.readers.remove(waiter);
 			if (position == 0) {

@@ -2,8 +2,8 @@
 -- SPDX-License-Identifier: Apache-2.0
 
 -- Part of the LOCK script (see LockScript.java for all files). It follows queue.lua. It uses:
---   request.lua: keys, firstCounter, resources, permits, waiter, firstToken, lastToken, commands
---   holders.lua: callIfTypeMatches, readLock, conflicts, isIndexTaken, remainingTtl, hold
+--   request.lua: keys, firstCounter, resources, permits, index, waiter, firstToken, lastToken, commands
+--   holders.lua: NO_EXPIRY, callIfTypeMatches, readLock, conflicts, isIndexTaken, remainingTtl, hold
 --   queue.lua: dequeue, readQueue, isEligible, enqueue, advanceQueue
 --   owner.lua: ownerOf
 --   uncontended.lua: heldReply
@@ -25,11 +25,17 @@
 local function timeUntilRetry(lock, queue)
 	if conflicts(lock) then
 		return remainingTtl(lock)
-	elseif lock.taken >= permits then
-		return math.max(redis.call('ZRANGE', lock.key, 1, 1, 'WITHSCORES')[2] - lock.now, 1)
 	end
-	local earliest = redis.call('ZRANGEBYSCORE', queue.key, 0, '+inf', 'WITHSCORES', 'LIMIT', 0, 1)
-	return math.max(earliest[2] - queue.now, 1)
+	-- While the free permits are reserved for earlier waiters, the caller's turn can still come with the next expiry.
+	local remaining = NO_EXPIRY
+	if index > 0 and lock.taken > 0 then
+		remaining = redis.call('ZRANGE', lock.key, 1, 1, 'WITHSCORES')[2] - lock.now
+	end
+	if lock.taken < permits then
+		local earliest = redis.call('ZRANGEBYSCORE', queue.key, 0, '+inf', 'WITHSCORES', 'LIMIT', 0, 1)
+		remaining = math.min(remaining, earliest[2] - queue.now)
+	end
+	return math.max(remaining, 1)
 end
 
 function commands.ACQUIRE()

@@ -101,6 +101,8 @@ end
 local function isEligible(lock, queue, name, wanted)
 	if lock.exclusive or (lock.shared and wanted == 1) then
 		return false
+	elseif lock.taken >= wanted then
+		return false -- whatever the rank, which takes up to four commands to find
 	end
 	local ahead = queue.exists and rank(queue, name ~= '' and name or NO_TICKET) or 0
 	if ahead >= wanted - lock.taken then
@@ -116,14 +118,15 @@ local function enqueue(queue, eligible)
 		return
 	end
 	local deadline = queue.now + (eligible and math.min(lifetime, ELIGIBLE_LIFETIME) or lifetime)
-	redis.call('ZADD', queue.key, WAITERS.score, WAITERS.prefix .. waiter, deadline, DEADLINE .. waiter)
+	local entry, deadlineEntry, blocked = WAITERS.prefix .. waiter, DEADLINE .. waiter, BLOCKED.prefix .. waiter
+	if eligible then
+		redis.call('ZADD', queue.key, WAITERS.score, entry, deadline, deadlineEntry)
+		redis.call('ZREM', queue.key, blocked)
+	else
+		redis.call('ZADD', queue.key, WAITERS.score, entry, deadline, deadlineEntry, BLOCKED.score, blocked)
+	end
 	if permits == 1 then
 		redis.call('ZADD', queue.key, WRITERS.score, WRITERS.prefix .. waiter)
-	end
-	if eligible then
-		redis.call('ZREM', queue.key, BLOCKED.prefix .. waiter)
-	else
-		redis.call('ZADD', queue.key, BLOCKED.score, BLOCKED.prefix .. waiter)
 	end
 	if deadline > queue.expiry then
 		redis.call('ZADD', queue.key, deadline, EXPIRY)

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
@@ -20,6 +21,8 @@ import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.Permits;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -73,6 +76,24 @@ class ReadLockAndPermitTests {
 			this.cluster.time().advance(ms(200));
 		}
 		assertThat(this.cluster.nodes()).allSatisfy((node) -> assertThat(node.ttlOf("a")).isZero());
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 3 })
+	void simultaneousTriesReceiveAllFreePermits(int nodes) {
+		FakeCluster distant = new FakeCluster(nodes);
+		distant.nodes().forEach((node) -> node.latency(ms(1), ms(1)));
+		List<Redlock> clients = List.of(distant.client(), distant.client());
+		LockOptions options = permits(1000).toBuilder().waitTime(Duration.ZERO).build();
+		List<CompletableFuture<LockHandle>> tries = IntStream.range(0, 1000)
+			.mapToObj((i) -> clients.get(i % 2).acquireAsync("a", options))
+			.toList();
+		// The load slows the nodes down, which uses up the grace period for split votes.
+		distant.time().advance(ms(2));
+		distant.nodes().forEach((node) -> node.latency(ms(20), ms(20)));
+		distant.time().advance(ms(1000));
+		assertThat(tries).allSatisfy((call) -> assertThat(call).isCompleted());
+		assertThat(tryAcquire(clients.get(0), options)).isEmpty();
 	}
 
 	@Test

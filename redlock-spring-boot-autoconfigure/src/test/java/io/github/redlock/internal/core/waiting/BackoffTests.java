@@ -121,11 +121,19 @@ class BackoffTests {
 		Backoff backoff = backoff(null, 3);
 		for (int round = 0; round < 2; round++) {
 			for (int i = 0; i < Backoff.MAX_CORRECTIONS; i++) {
-				assertThat(backoff.tryCorrection()).isTrue();
+				assertThat(backoff.tryCorrection(0)).isTrue();
 			}
-			assertThat(backoff.tryCorrection()).as("immediate retry beyond the limit").isFalse();
+			assertThat(backoff.tryCorrection(0)).as("immediate retry beyond the limit").isFalse();
 			backoff.nextPauseNanos(0, 1, START, NO_JITTER);
 		}
+	}
+
+	@Test
+	void immediateRetriesContinueOnlyWhileSemaphoreFillsUp() {
+		Backoff backoff = backoff(0L, 3);
+		assertThat(IntStream.rangeClosed(1, 50).mapToObj(backoff::tryCorrection)).containsOnly(true);
+		assertThat(IntStream.of(49, 50, 49, 50, 49).mapToObj(backoff::tryCorrection)).containsExactly(true, true, true,
+				true, false);
 	}
 
 	@Test

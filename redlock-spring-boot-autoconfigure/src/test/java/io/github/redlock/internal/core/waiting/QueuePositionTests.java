@@ -16,6 +16,7 @@ import io.github.redlock.internal.core.quorum.LockValue;
 import io.github.redlock.support.FakeCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,6 +56,20 @@ class QueuePositionTests {
 		QueuePosition hurried = join(LockOptions.builder().waitTime(Duration.ZERO));
 		assertThat(hurried.isActive()).isTrue();
 		assertThat(hurried.hasTicket()).isFalse();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false,false,true", "true,false,false", "false,true,false" })
+	void pollForPermitIsSkippedOnlyIfNeitherWaiterHadItsTurn(boolean firstHadTurn, boolean secondHadTurn,
+			boolean skipped) {
+		LockOptions.Builder options = LockOptions.builder().permits(5);
+		QueuePosition first = join(options);
+		QueuePosition second = join(options);
+		long now = Duration.ofSeconds(2).toNanos();
+		second.registerTicket(new Backoff(LockFixtures.settings(options), 0), now);
+		second.recordRejection(secondHadTurn, 0, now);
+		first.recordRejection(firstHadTurn, 0, now);
+		assertThat(second.maySkipPoll(now + 1)).isEqualTo(skipped);
 	}
 
 	@ParameterizedTest
