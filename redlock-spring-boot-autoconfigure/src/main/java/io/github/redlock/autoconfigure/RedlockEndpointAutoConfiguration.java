@@ -6,6 +6,8 @@
 package io.github.redlock.autoconfigure;
 
 import io.github.redlock.actuate.RedlockEndpoint;
+import io.github.redlock.internal.boot.RedlockFactory;
+import io.github.redlock.internal.boot.properties.CurrentProperties;
 
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -18,7 +20,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
@@ -33,20 +34,10 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @ConditionalOnBean(RedlockFactory.class)
 public final class RedlockEndpointAutoConfiguration {
 
-	static final String ACCESS = "management.endpoint.redlock.access";
-
 	/**
 	 * Create a new instance.
 	 */
 	public RedlockEndpointAutoConfiguration() {
-	}
-
-	/**
-	 * Return whether the access is unrestricted. As in Spring Boot's conversion of an
-	 * enum, only letters and digits count. The enum itself is absent without Actuator.
-	 */
-	static boolean isUnrestricted(Environment environment) {
-		return environment.getProperty(ACCESS, "").replaceAll("[^\\p{L}\\d]", "").equalsIgnoreCase("unrestricted");
 	}
 
 	/** Matches if the endpoint may force the release of a lock. */
@@ -54,8 +45,9 @@ public final class RedlockEndpointAutoConfiguration {
 
 		@Override
 		public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-			boolean unrestricted = isUnrestricted(context.getEnvironment());
-			return new ConditionOutcome(unrestricted, ACCESS + (unrestricted ? " is" : " is not") + " unrestricted");
+			boolean unrestricted = CurrentProperties.isEndpointUnrestricted(context.getEnvironment());
+			return new ConditionOutcome(unrestricted,
+					CurrentProperties.ENDPOINT_ACCESS + (unrestricted ? " is" : " is not") + " unrestricted");
 		}
 
 	}

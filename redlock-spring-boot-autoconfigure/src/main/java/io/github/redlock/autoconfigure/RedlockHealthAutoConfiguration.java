@@ -9,6 +9,7 @@ import java.util.Map;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.actuate.RedlockHealthIndicator;
+import io.github.redlock.internal.boot.RedlockFactory;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -15,8 +15,6 @@ import io.github.redlock.NodeConflictPolicy;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -103,22 +101,6 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 		@DefaultValue Map<String, Credentials> credentials, @DefaultValue Annotation annotation,
 		@DefaultValue Retry retry, @DefaultValue AutoExtend autoExtend, @DefaultValue Fencing fencing,
 		@DefaultValue Transactions transactions) {
-
-	/**
-	 * Bind the current value of {@code redlock.nodes}. This method runs for each new
-	 * connection, so it avoids the cost of binding the other properties.
-	 */
-	static List<Node> currentNodes(Binder binder) {
-		return binder.bind("redlock.nodes", Bindable.listOf(Node.class)).orElseGet(List::of);
-	}
-
-	static Map<String, NodeSet> currentSets(Binder binder) {
-		return binder.bind("redlock.sets", Bindable.mapOf(String.class, NodeSet.class)).orElseGet(Map::of);
-	}
-
-	static Map<String, Credentials> currentCredentials(Binder binder) {
-		return binder.bind("redlock.credentials", Bindable.mapOf(String.class, Credentials.class)).orElseGet(Map::of);
-	}
 
 	/**
 	 * Storage options for locks.

@@ -11,6 +11,8 @@ import javax.net.ssl.SSLParameters;
 
 import io.github.redlock.RedlockStatus;
 import io.github.redlock.actuate.RedlockHealth;
+import io.github.redlock.internal.boot.aot.LockedMethodAotProcessor;
+import io.github.redlock.internal.boot.diagnostics.LostConnectionCheck;
 import io.github.redlock.internal.redis.driver.NodeDriver;
 import io.github.redlock.internal.transaction.fencing.FencingTables;
 import io.github.redlock.internal.transaction.fencing.Routing;

@@ -4,7 +4,8 @@
  */
 
 /**
- * Spring Boot auto-configuration for Redlock.
+ * Spring Boot auto-configuration for Redlock. The classes in this package declare the
+ * beans and their conditions, and internal packages implement them.
  * <p>
  * The supported API consists of the {@code redlock.*} properties, the customizer
  * interfaces and {@link io.github.redlock.autoconfigure.RedlockConnectionDetails}. The

@@ -9,6 +9,7 @@ import java.lang.reflect.AnnotatedElement;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.github.redlock.internal.boot.RedlockFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;

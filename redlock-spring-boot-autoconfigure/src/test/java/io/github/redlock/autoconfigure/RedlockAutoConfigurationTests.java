@@ -20,6 +20,7 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
+import io.github.redlock.internal.boot.diagnostics.RedlockConfigurationFailureAnalyzer;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.redis.driver.NodeDriver;

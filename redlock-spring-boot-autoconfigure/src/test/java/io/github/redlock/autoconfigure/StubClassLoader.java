@@ -10,13 +10,13 @@ import org.springframework.asm.Opcodes;
 import org.springframework.boot.test.context.FilteredClassLoader;
 
 /** Hides packages, and adds an empty class by which a library is recognized. */
-final class StubClassLoader extends ClassLoader {
+public final class StubClassLoader extends ClassLoader {
 
-	StubClassLoader(String addedClass, String... hiddenPackages) {
+	public StubClassLoader(String addedClass, String... hiddenPackages) {
 		this(addedClass, new FilteredClassLoader(hiddenPackages));
 	}
 
-	StubClassLoader(String addedClass, ClassLoader parent) {
+	public StubClassLoader(String addedClass, ClassLoader parent) {
 		super(parent);
 		ClassWriter writer = new ClassWriter(0);
 		writer.visit(Opcodes.V17, Opcodes.ACC_PUBLIC, addedClass.replace('.', '/'), null, "java/lang/Object", null);

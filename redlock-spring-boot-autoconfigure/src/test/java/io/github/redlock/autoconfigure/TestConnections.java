@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
+import io.github.redlock.internal.boot.RedlockFactory;
+import io.github.redlock.internal.boot.nodes.NodeTopology;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
 import io.github.redlock.internal.core.quorum.CommandTimeout;
 import io.github.redlock.internal.redis.NodeSettings;

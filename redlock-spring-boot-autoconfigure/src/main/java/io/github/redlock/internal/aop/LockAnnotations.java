@@ -108,7 +108,7 @@ public final class LockAnnotations {
 	 * Return all lock annotations that apply to a method, most specific first. The result
 	 * includes inherited, composed and type-level annotations.
 	 */
-	static List<MergedAnnotation<DistributedLock>> find(Method method, Class<?> targetClass) {
+	public static List<MergedAnnotation<DistributedLock>> find(Method method, Class<?> targetClass) {
 		if (!hasAnnotations(targetClass) && !hasAnnotations(method.getDeclaringClass())) {
 			return List.of();
 		}

@@ -46,7 +46,7 @@ import org.springframework.core.ReactiveAdapter;
  * method. Suspending functions are also handled here, because Spring adapts them to
  * publishers. This code is in a separate class because Reactor is an optional dependency.
  */
-final class ReactiveSection {
+public final class ReactiveSection {
 
 	private static final Logger logger = LoggerFactory.getLogger(ReactiveSection.class);
 
@@ -104,7 +104,7 @@ final class ReactiveSection {
 	 * an enclosing job has stored one.
 	 * @param onSubscribe runs on the thread of each subscriber
 	 */
-	static Object attachCronExecution(Method method, Object result, Runnable onSubscribe) {
+	public static Object attachCronExecution(Method method, Object result, Runnable onSubscribe) {
 		ReactiveAdapter adapter = adapter(method);
 		Flux<Object> attached = Flux.from(adapter.<Object>toPublisher(result))
 			.contextWrite((context) -> context.hasKey(CronExecution.class) ? context

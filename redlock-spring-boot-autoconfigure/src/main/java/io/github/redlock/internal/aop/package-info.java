@@ -7,9 +7,9 @@
  * The AOP infrastructure that implements
  * {@link io.github.redlock.annotation.DistributedLock} and
  * {@link io.github.redlock.annotation.ScheduledLock}: interception, key expressions, cron
- * tasks and startup checks.
+ * tasks, scheduling and startup checks.
  * <p>
- * This group may use every other group, and none uses it. Start with
+ * This group may use every group except {@code boot}, which alone uses it. Start with
  * {@link io.github.redlock.internal.aop.DistributedLockInterceptor}.
  */
 @NullMarked

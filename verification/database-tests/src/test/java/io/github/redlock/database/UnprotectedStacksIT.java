@@ -41,7 +41,7 @@ class UnprotectedStacksIT {
 		.withPropertyValues("redlock.mode=in-memory");
 
 	private static List<String> warnings(ApplicationContextRunner runner) {
-		return LogCapture.during("io.github.redlock.autoconfigure.UnprotectedStacks", Level.WARN,
+		return LogCapture.during("io.github.redlock.internal.boot.diagnostics.UnprotectedStacks", Level.WARN,
 				() -> runner.run((context) -> assertThat(context).hasNotFailed()));
 	}
 

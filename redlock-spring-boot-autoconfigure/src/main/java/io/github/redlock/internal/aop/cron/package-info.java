@@ -4,7 +4,8 @@
  */
 
 /**
- * Finds out for which scheduled time a cron task is running.
+ * One execution of a cron task: its scheduled time, its retries and the interval of its
+ * schedule.
  */
 @NullMarked
 package io.github.redlock.internal.aop.cron;

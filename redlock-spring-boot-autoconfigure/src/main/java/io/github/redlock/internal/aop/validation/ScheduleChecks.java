@@ -14,7 +14,7 @@ import java.util.Set;
 
 import io.github.redlock.internal.aop.DistributedLockAttributes;
 import io.github.redlock.internal.aop.LockAnnotations;
-import io.github.redlock.internal.aop.ScheduleIntervals;
+import io.github.redlock.internal.aop.cron.ScheduleIntervals;
 import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.core.options.MessageValues;
 import org.jspecify.annotations.Nullable;

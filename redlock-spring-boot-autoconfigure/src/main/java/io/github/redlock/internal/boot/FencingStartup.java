@@ -1,0 +1,283 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.boot;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.aop.key.MethodDescription;
+import io.github.redlock.internal.boot.properties.FencingSettings;
+import io.github.redlock.internal.client.Proxies;
+import io.github.redlock.internal.client.memory.InMemoryNodes;
+import io.github.redlock.internal.transaction.TransactionGuard;
+import io.github.redlock.internal.transaction.fencing.FencingMode;
+import io.github.redlock.internal.transaction.fencing.FencingObstacle;
+import io.github.redlock.internal.transaction.fencing.FencingTable;
+import io.github.redlock.internal.transaction.fencing.ManagedDatabase;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.env.Environment;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.annotation.TransactionManagementConfigurer;
+
+/**
+ * Opens the fencing tables that the application is known to need, so that a mistake fails
+ * the deployment instead of a later call. It then logs which transaction managers are
+ * fenced, and why the others are not.
+ */
+public final class FencingStartup implements SmartInitializingSingleton {
+
+	private static final Logger logger = LoggerFactory.getLogger(FencingStartup.class);
+
+	private final TransactionGuard guard;
+
+	private final DeclaredLocks locks;
+
+	private final ConfigurableListableBeanFactory beanFactory;
+
+	private final FencingMode mode;
+
+	public FencingStartup(TransactionGuard guard, DeclaredLocks locks, ConfigurableListableBeanFactory beanFactory,
+			Environment environment) {
+		this.guard = guard;
+		this.locks = locks;
+		this.beanFactory = beanFactory;
+		this.mode = FencingSettings.mode(environment);
+		if (this.mode != FencingMode.DISABLED) {
+			// Reject an invalid setting now, even if the table is opened later.
+			FencingSettings.read(environment);
+		}
+	}
+
+	/** If a bean is a {@link Redlock}, tell it that its locks have a fencing table. */
+	public static void tellClient(@Nullable Object bean, FencingMode mode) {
+		if (bean != null) {
+			Proxies.findSingletonClient(bean)
+				.ifPresent((client) -> client.scopeContext().enableFencingTable(mode == FencingMode.REQUIRED));
+		}
+	}
+
+	@Override
+	public void afterSingletonsInstantiated() {
+		Set<String> qualifiers = neededQualifiers();
+		Optional<MethodDescription> reactive = (this.mode != FencingMode.DISABLED && !managerBeans().isEmpty())
+				? this.locks.fencedReactiveMethod() : Optional.empty();
+		reactive.ifPresent((method) -> createLazyDefaultManager());
+		Map<String, Supplier<@Nullable ManagedDatabase>> managers = this.guard.completeStartup(this.beanFactory);
+		if (reactive.isPresent()
+				&& managers.values().stream().map(Supplier::get).anyMatch(FencingStartup::wouldFence)) {
+			throw unfenceable(reactive.get());
+		}
+		if (qualifiers.isEmpty()) {
+			return;
+		}
+		Map<String, ManagedDatabase> databases = new TreeMap<>();
+		managers.forEach((name, database) -> databases.computeIfAbsent(name, (key) -> database.get()));
+		Map<String, FencingObstacle> delays = open(databases, qualifiers);
+		Set<String> names = new TreeSet<>(managers.keySet());
+		names.addAll(managerBeans());
+		if (databases.values().stream().anyMatch(this::isFencedAsConfigured)) {
+			for (String name : this.beanFactory.getBeanNamesForType(Redlock.class, false, false)) {
+				tellClient(this.beanFactory.getSingleton(name), this.mode);
+			}
+		}
+		else if (this.mode == FencingMode.REQUIRED) {
+			throw noFencedManager(names);
+		}
+		Map<Status, List<String>> report = new LinkedHashMap<>();
+		for (String name : names) {
+			Status status = managers.containsKey(name) ? status(databases.get(name), delays.get(name))
+					: Status.UNCHECKED;
+			report.computeIfAbsent(status, (key) -> new ArrayList<>()).add(name);
+		}
+		report.forEach((status, group) -> logger.atLevel(status.level())
+			.log("Under exclusive locks, the transactions of {} {}", group, status.text()));
+	}
+
+	private static boolean wouldFence(@Nullable ManagedDatabase database) {
+		try {
+			if (database != null) {
+				database.open();
+			}
+			return database != null && database.openedTable() != null;
+		}
+		catch (FencingObstacle ex) {
+			return ex.kind() != FencingObstacle.Kind.UNSUPPORTED;
+		}
+	}
+
+	/** A blocking transaction finds only the locks of its thread. */
+	private static RuntimeException unfenceable(MethodDescription method) {
+		return method.unsupported(
+				"it is reactive or suspending, so the JDBC and JPA transactions of its work would not be fenced or rolled"
+						+ " back after a lost lock, and could lose updates",
+				"Move the lock annotation and @Transactional to a blocking method of another bean, and call that method in"
+						+ " withContext(Dispatchers.IO) or on Schedulers.boundedElastic(). If the lock protects no JDBC or"
+						+ " JPA data, set fenced = false (see Asynchronous and reactive code in the reference documentation)");
+	}
+
+	/** The manager of a parent context has the mode of that context. */
+	private boolean isFencedAsConfigured(ManagedDatabase database) {
+		return database.unfencedReason() == null && (this.mode != FencingMode.REQUIRED || database.requiresFencing());
+	}
+
+	private Set<String> neededQualifiers() {
+		// A test slice such as @WebMvcTest has no transactions to fence.
+		if (this.mode == FencingMode.DISABLED || (managerBeans().isEmpty()
+				&& (this.mode == FencingMode.AUTOMATIC || beans(InMemoryNodes.class).length > 0))) {
+			return Set.of();
+		}
+		Set<String> qualifiers = this.locks.fencedManagers();
+		if (this.mode == FencingMode.REQUIRED) {
+			qualifiers.add(DeclaredLocks.DEFAULT_MANAGER);
+			// Create the lazy or scoped default manager, so that it can be checked. If it
+			// has no database, another manager may have one.
+			if (!(defaultManager() instanceof PlatformTransactionManager manager)
+					|| ManagedDatabase.dataSourceOf(manager) == null) {
+				this.beanFactory.getBeansOfType(PlatformTransactionManager.class);
+			}
+		}
+		else if (qualifiers.contains(DeclaredLocks.DEFAULT_MANAGER)) {
+			createLazyDefaultManager();
+		}
+		return qualifiers;
+	}
+
+	private void createLazyDefaultManager() {
+		try {
+			defaultManager();
+		}
+		catch (BeanCreationException ex) {
+			logger.debug("The lazy transaction manager is not available yet", ex);
+		}
+	}
+
+	/**
+	 * Open the tables of the managers with the given qualifiers, and of other managers on
+	 * the same data sources.
+	 * @return the obstacles that may end by themselves, by manager
+	 */
+	private Map<String, FencingObstacle> open(Map<String, ManagedDatabase> databases, Set<String> qualifiers) {
+		List<DataSource> needed = new ArrayList<>();
+		if (qualifiers.contains(DeclaredLocks.DEFAULT_MANAGER)) {
+			needed.addAll(defaultDataSource(databases));
+		}
+		databases.forEach((name, database) -> {
+			if (BeanFactoryAnnotationUtils.isQualifierMatch(qualifiers::contains, name, this.beanFactory)) {
+				needed.add(database.dataSource());
+			}
+		});
+		Map<String, FencingObstacle> delays = new HashMap<>();
+		databases.forEach((name, database) -> {
+			try {
+				// A proxy may not be equal to itself, so List.contains() could miss it.
+				if (needed.stream().anyMatch((each) -> Objects.equals(each, database.dataSource()))) {
+					database.open();
+				}
+			}
+			catch (FencingObstacle ex) {
+				if (ex.kind() != FencingObstacle.Kind.TEMPORARY) {
+					throw ex;
+				}
+				delays.put(name, ex);
+			}
+		});
+		return delays;
+	}
+
+	/** Return the only data source, or else that of the default manager, if any. */
+	private List<DataSource> defaultDataSource(Map<String, ManagedDatabase> databases) {
+		List<DataSource> all = databases.values().stream().map(ManagedDatabase::dataSource).distinct().toList();
+		if (all.size() <= 1) {
+			return all;
+		}
+		DataSource preferred = (defaultManager() instanceof PlatformTransactionManager manager
+				&& (this.mode == FencingMode.REQUIRED || !(manager instanceof ScopedObject)))
+						? ManagedDatabase.dataSourceOf(manager) : null;
+		return (preferred != null) ? List.of(preferred) : List.of();
+	}
+
+	private @Nullable TransactionManager defaultManager() {
+		TransactionManagementConfigurer configurer = this.beanFactory
+			.getBeanProvider(TransactionManagementConfigurer.class)
+			.getIfUnique();
+		return (configurer != null) ? configurer.annotationDrivenTransactionManager()
+				: this.beanFactory.getBeanProvider(PlatformTransactionManager.class).getIfUnique();
+	}
+
+	private List<String> managerBeans() {
+		List<String> names = new ArrayList<>(List.of(beans(TransactionManager.class)));
+		names.removeIf(ScopedProxyUtils::isScopedTarget);
+		return names;
+	}
+
+	private String[] beans(Class<?> type) {
+		return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.beanFactory, type, true, false);
+	}
+
+	private static RedlockConfigurationException noFencedManager(Set<String> names) {
+		return new RedlockConfigurationException(
+				FencingSettings.ENABLED + " is true, but there is no JDBC or JPA transaction manager that can be fenced"
+						+ (names.isEmpty() ? "." : " among " + names + "."),
+				"Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa. Declare Spring's own manager as a bean, also"
+						+ " if you decorate it, and do not set SYNCHRONIZATION_NEVER. If several application contexts share"
+						+ " that manager, set the property in all of them. The fencing table does not support JTA or R2DBC,"
+						+ " so remove the property if you use those.");
+	}
+
+	private static Status status(@Nullable ManagedDatabase database, @Nullable FencingObstacle delay) {
+		if (database == null) {
+			return Status.NO_DATABASE;
+		}
+		FencingTable table = database.openedTable();
+		if (table != null) {
+			return new Status(Level.INFO, "are fenced in the table " + table.description());
+		}
+		if (delay != null) {
+			return new Status(Level.WARN, "fail until the fencing table can be opened. " + delay.getLocalizedMessage());
+		}
+		String reason = database.unfencedReason();
+		return (reason != null) ? new Status(Level.WARN, "are not fenced. " + reason)
+				: new Status(Level.INFO, "open their fencing table when it is first needed");
+	}
+
+	/** The end of a log message about some managers. */
+	private record Status(Level level, String text) {
+
+		static final Status NO_DATABASE = new Status(Level.INFO, "are not fenced, because only Spring's JDBC and JPA"
+				+ " transaction managers can be, and only with a data source and transaction synchronization");
+
+		static final Status UNCHECKED = new Status(Level.INFO,
+				"are not fenced if their manager is reactive or hides Spring's own manager. A lazy or scoped manager"
+						+ " opens its fencing table when it is first needed");
+
+	}
+
+}
