@@ -215,15 +215,8 @@ public final class ReactiveSection {
 		if (inside == null) {
 			return work;
 		}
-		return Flux.<Object>from((subscriber) -> {
-			CronExecution former = CronExecution.bind(inside);
-			try {
-				work.subscribe(subscriber);
-			}
-			finally {
-				CronExecution.bind(former);
-			}
-		}).contextWrite((context) -> context.put(CronExecution.class, inside));
+		return Flux.<Object>from((subscriber) -> CronExecution.runWithin(inside, () -> work.subscribe(subscriber)))
+			.contextWrite((context) -> context.put(CronExecution.class, inside));
 	}
 
 	private Publisher<Object> recover(Throwable error) {

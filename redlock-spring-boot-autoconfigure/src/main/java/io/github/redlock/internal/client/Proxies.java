@@ -5,6 +5,8 @@
 
 package io.github.redlock.internal.client;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 import io.github.redlock.Redlock;
@@ -28,6 +30,18 @@ public final class Proxies {
 	public static Object unwrap(Object bean) {
 		Object target = AopProxyUtils.getSingletonTarget(bean);
 		return (target != null) ? unwrap(target) : bean;
+	}
+
+	/**
+	 * Return a proxy and the proxies inside it, starting with the outermost. The list
+	 * ends at an opaque proxy or a target that is not a singleton, so no bean is created.
+	 */
+	public static List<Advised> nested(Advised outermost) {
+		List<Advised> proxies = new ArrayList<>();
+		for (Object each = outermost; each instanceof Advised proxy; each = AopProxyUtils.getSingletonTarget(each)) {
+			proxies.add(proxy);
+		}
+		return proxies;
 	}
 
 	/**

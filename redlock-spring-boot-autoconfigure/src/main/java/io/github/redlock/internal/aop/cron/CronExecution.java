@@ -91,11 +91,25 @@ public final class CronExecution {
 		return (attached instanceof CronExecution execution) ? execution : current();
 	}
 
-	/** Bind an execution to the current thread, and return the former one. */
-	public static @Nullable CronExecution bind(@Nullable CronExecution execution) {
+	/** Run work with an execution as the current one, and then restore the former one. */
+	public static <T extends @Nullable Object, X extends Throwable> T within(@Nullable CronExecution execution,
+			Work<T, X> work) throws X {
 		CronExecution former = CURRENT.get();
 		CURRENT.set(execution);
-		return former;
+		try {
+			return work.run();
+		}
+		finally {
+			CURRENT.set(former);
+		}
+	}
+
+	/** Run work without a result {@linkplain #within within} an execution. */
+	public static void runWithin(@Nullable CronExecution execution, Runnable work) {
+		CronExecution.<@Nullable Void, RuntimeException>within(execution, () -> {
+			work.run();
+			return null;
+		});
 	}
 
 	/** Return this execution as a method sees it that has reserved its time. */
@@ -171,6 +185,19 @@ public final class CronExecution {
 		SimpleTriggerContext context = new SimpleTriggerContext(this.clock);
 		context.update(after, after, after);
 		return Objects.requireNonNullElse(this.trigger.nextExecution(context), after.plus(NEVER));
+	}
+
+	/**
+	 * Work that runs within an execution.
+	 *
+	 * @param <T> the type of the result
+	 * @param <X> the type of the exception
+	 */
+	@FunctionalInterface
+	public interface Work<T extends @Nullable Object, X extends Throwable> {
+
+		T run() throws X;
+
 	}
 
 }

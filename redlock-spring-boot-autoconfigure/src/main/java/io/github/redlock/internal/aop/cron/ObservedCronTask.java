@@ -151,15 +151,11 @@ final class ObservedCronTask extends ScheduledMethodRunnable {
 
 	@Override
 	public void run() {
-		CronExecution former = CronExecution.bind(execution());
-		this.succeededOn = null;
-		try {
+		CronExecution.runWithin(execution(), () -> {
+			this.succeededOn = null;
 			this.task.run();
 			this.succeededOn = Thread.currentThread();
-		}
-		finally {
-			CronExecution.bind(former);
-		}
+		});
 	}
 
 	@Override

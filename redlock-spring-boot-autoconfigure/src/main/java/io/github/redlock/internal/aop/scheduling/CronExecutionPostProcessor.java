@@ -16,6 +16,7 @@ import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.ReactiveSection;
 import io.github.redlock.internal.aop.ResultKind;
 import io.github.redlock.internal.aop.cron.CronExecution;
+import io.github.redlock.internal.client.Proxies;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -64,14 +65,14 @@ public final class CronExecutionPostProcessor implements BeanPostProcessor, AopI
 
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
-		if (!(bean instanceof Advised) || bean instanceof AopInfrastructureBean) {
+		if (!(bean instanceof Advised outermost) || bean instanceof AopInfrastructureBean) {
 			return bean;
 		}
 		Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
 		if (LockAnnotations.lockedMethods(type)
 			.stream()
 			.anyMatch((method) -> SCHEDULED_LOCKS.getMethodMatcher().matches(method, type))) {
-			for (Object each = bean; each instanceof Advised proxy; each = AopProxyUtils.getSingletonTarget(each)) {
+			for (Advised proxy : Proxies.nested(outermost)) {
 				if (!proxy.isFrozen()) {
 					proxy.addAdvisor(0, advisor(this::attach));
 					if (AopProxyUtils.getSingletonTarget(proxy) instanceof Advised) {
@@ -107,13 +108,7 @@ public final class CronExecutionPostProcessor implements BeanPostProcessor, AopI
 			// that mark, because the inner proxy may have no lock advice to set it again.
 			return invocation.proceed();
 		}
-		CronExecution former = CronExecution.bind(CronExecution.of(invocation));
-		try {
-			return invocation.proceed();
-		}
-		finally {
-			CronExecution.bind(former);
-		}
+		return CronExecution.<@Nullable Object, Throwable>within(CronExecution.of(invocation), invocation::proceed);
 	}
 
 }

@@ -8,7 +8,7 @@ package io.github.redlock.internal.aop.scheduling;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.aop.cron.CronScheduler;
-import io.github.redlock.internal.aop.validation.DistributedLockValidator;
+import io.github.redlock.internal.aop.validation.ScheduleChecks;
 import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.core.concurrent.SystemTimeSource;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ public final class ScheduledLockConfigurer implements SchedulingConfigurer, Appl
 	/** This decorator also decides by the task whether to lock it. */
 	private static final String SHEDLOCK_SCHEDULER = "net.javacrumbs.shedlock.spring.LockableTaskScheduler";
 
-	private final DistributedLockValidator validator;
+	private final ScheduleChecks checks;
 
 	private final ListableBeanFactory beanFactory;
 
@@ -49,26 +49,26 @@ public final class ScheduledLockConfigurer implements SchedulingConfigurer, Appl
 
 	private @Nullable CronScheduler scheduler;
 
-	public ScheduledLockConfigurer(DistributedLockValidator validator, ListableBeanFactory beanFactory) {
-		this.validator = validator;
+	public ScheduledLockConfigurer(ScheduleChecks checks, ListableBeanFactory beanFactory) {
+		this.checks = checks;
 		this.beanFactory = beanFactory;
 	}
 
 	@Override
 	public void configureTasks(ScheduledTaskRegistrar registrar) {
-		if (!this.validator.hasScheduledLocks()) {
-			this.validator.requireHoldAtLeastOfLaterBeans("the class of its bean was unknown at startup",
+		if (!this.checks.hasScheduledLocks()) {
+			this.checks.requireHoldAtLeastOfLaterBeans("the class of its bean was unknown at startup",
 					"Declare that class as the return type of the @Bean method");
 			return;
 		}
 		if (isProxiedByShedLock()) {
-			this.validator.requireHoldAtLeast("ShedLock proxies the scheduler",
+			this.checks.requireHoldAtLeast("ShedLock proxies the scheduler",
 					"Remove interceptMode = PROXY_SCHEDULER from @EnableSchedulerLock if no @SchedulerLock method is final");
 			return;
 		}
 		TaskScheduler target = registrar.getScheduler();
 		if (isDecoratedByShedLock(target)) {
-			this.validator.requireHoldAtLeast("ShedLock decorates the scheduler",
+			this.checks.requireHoldAtLeast("ShedLock decorates the scheduler",
 					"Remove the LockableTaskScheduler if no other job relies on it for its lock");
 			return;
 		}
@@ -120,7 +120,7 @@ public final class ScheduledLockConfigurer implements SchedulingConfigurer, Appl
 	public void onApplicationEvent(ContextRefreshedEvent event) {
 		if (this.registrar != null && (this.scheduler == null
 				|| !(this.scheduler.isObserving() || this.scheduler.equals(this.registrar.getScheduler())))) {
-			this.validator.requireHoldAtLeast("a SchedulingConfigurer has replaced or removed the scheduler",
+			this.checks.requireHoldAtLeast("a SchedulingConfigurer has replaced or removed the scheduler",
 					"Let that configurer set a scheduler, and annotate its class with @Order(0)");
 		}
 		// Each child context publishes its own refresh to this listener.

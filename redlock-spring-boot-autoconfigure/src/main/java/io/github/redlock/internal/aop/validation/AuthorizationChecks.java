@@ -9,7 +9,6 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,12 +22,12 @@ import io.github.redlock.internal.aop.DistributedLockAdvisor;
 import io.github.redlock.internal.aop.DistributedLockAttributes;
 import io.github.redlock.internal.aop.FallbackMethod;
 import io.github.redlock.internal.aop.LockAnnotations;
+import io.github.redlock.internal.client.Proxies;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
@@ -96,10 +95,7 @@ final class AuthorizationChecks {
 
 	/** Check a bean by the actual sequence of the advisors in all of its proxies. */
 	void checkProxy(Advised bean, Class<?> type) {
-		List<Advised> proxies = new ArrayList<>();
-		for (Object each = bean; each instanceof Advised proxy; each = AopProxyUtils.getSingletonTarget(each)) {
-			proxies.add(proxy);
-		}
+		List<Advised> proxies = Proxies.nested(bean);
 		for (Authorization authorization : Authorization
 			.among(proxies.stream().flatMap((proxy) -> Stream.of(proxy.getAdvisors())))) {
 			for (Method method : LockAnnotations.lockedMethods(type)) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
+import io.github.redlock.internal.aop.DistributedLockAdvisor;
 import io.github.redlock.internal.aop.DistributedLockAttributes;
 import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.cron.ScheduleIntervals;
@@ -21,14 +22,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringValueResolver;
 
 /** Reports a scheduled task that would run more or less often than its schedule says. */
-final class ScheduleChecks {
+public final class ScheduleChecks {
 
 	private static final Logger logger = LoggerFactory.getLogger(ScheduleChecks.class);
+
+	private final DistributedLockAdvisor advisor;
+
+	private final ConfigurableListableBeanFactory beanFactory;
 
 	private final StringValueResolver placeholders;
 
@@ -37,7 +45,9 @@ final class ScheduleChecks {
 	/** A method that only the reservation of its scheduled times protects. */
 	private @Nullable MethodDescription withoutHold;
 
-	ScheduleChecks(ConfigurableListableBeanFactory beanFactory) {
+	ScheduleChecks(DistributedLockAdvisor advisor, ConfigurableListableBeanFactory beanFactory) {
+		this.advisor = advisor;
+		this.beanFactory = beanFactory;
 		// The scheduler reports an undefined property, but only if scheduling is enabled.
 		this.placeholders = Placeholders.of(beanFactory)::apply;
 	}
@@ -78,16 +88,67 @@ final class ScheduleChecks {
 				: ScheduleIntervals.holdAdvice(schedules, this.placeholders);
 	}
 
-	boolean foundScheduledLock() {
+	/** Check a child context whose scheduler the library has not wrapped. */
+	void checkUnconfiguredChild() {
+		if (this.beanFactory.getBeansOfType(ScheduledAnnotationBeanPostProcessor.class, false, false)
+			.values()
+			.stream()
+			.anyMatch((scheduling) -> !scheduling.getScheduledTasks().isEmpty())) {
+			requireHoldAtLeast("its child context lacks the lock auto-configuration",
+					"Add @ImportAutoConfiguration(DistributedLockAutoConfiguration.class) to the child context");
+		}
+	}
+
+	/** Return whether the validation has found a {@code @ScheduledLock} method. */
+	public boolean hasScheduledLocks() {
 		return this.foundScheduledLock;
 	}
 
-	Optional<MethodDescription> withoutHold() {
-		return Optional.ofNullable(this.withoutHold);
+	/**
+	 * Reject a task without {@code holdAtLeast}, because its times cannot be observed.
+	 * This also applies to {@linkplain #requireHoldAtLeastOfLaterBeans later beans}.
+	 * @throws io.github.redlock.RedlockConfigurationException if there is such a task
+	 */
+	public void requireHoldAtLeast(String reason, String remedy) {
+		if (this.withoutHold != null) {
+			rejectWithoutHold(this.withoutHold, reason, remedy);
+		}
+		requireHoldAtLeastOfLaterBeans(reason, remedy);
+	}
+
+	/**
+	 * Reject a task without {@code holdAtLeast} when its bean is created. The validation
+	 * at startup misses a lazy bean whose {@code @Bean} method declares a general type.
+	 */
+	public void requireHoldAtLeastOfLaterBeans(String reason, String remedy) {
+		this.beanFactory.addBeanPostProcessor(new BeanPostProcessor() {
+
+			@Override
+			public Object postProcessBeforeInitialization(Object bean, String beanName) {
+				findTaskWithoutHold(ClassUtils.getUserClass(bean))
+					.ifPresent((task) -> rejectWithoutHold(task, reason, remedy));
+				return bean;
+			}
+
+		});
+	}
+
+	private static void rejectWithoutHold(MethodDescription task, String reason, String remedy) {
+		throw task.missing("holdAtLeast", "because " + reason + ", so the scheduled times cannot be reserved",
+				remedy + ", or set holdAtLeast to more than the clock difference between the instances plus any wait"
+						+ " for a scheduler thread, and to less than the interval");
+	}
+
+	private Optional<MethodDescription> findTaskWithoutHold(Class<?> type) {
+		return LockAnnotations.lockedMethods(type)
+			.stream()
+			.filter((method) -> !LockAnnotations.schedules(method).isEmpty())
+			.flatMap((method) -> findWithoutHold(method, this.advisor.attributes(method, type)).stream())
+			.findFirst();
 	}
 
 	/** Return the lock of a scheduled method that only a reservation protects. */
-	Optional<MethodDescription> findWithoutHold(Method method, List<DistributedLockAttributes> locks) {
+	private Optional<MethodDescription> findWithoutHold(Method method, List<DistributedLockAttributes> locks) {
 		return locks.stream()
 			.filter((lock) -> lock.description().scheduled() && lock.options().holdAtLeast().isEmpty())
 			.filter((lock) -> LockAnnotations.schedules(method)

@@ -467,14 +467,10 @@ class ScheduledTimeTests {
 			callIndexOf(caller);
 			at("01:00:00", other);
 			// Run the callbacks while the scheduler's execution is still bound.
-			CronExecution former = CronExecution.bind(new CronExecution(mock(), new CronTrigger(HOURLY, ZoneOffset.UTC),
-					caller.scheduler.getClock(), START.plusSeconds(60)));
-			try {
-				at("01:00:01", caller);
-			}
-			finally {
-				CronExecution.bind(former);
-			}
+			CronExecution.runWithin(new CronExecution(mock(), new CronTrigger(HOURLY, ZoneOffset.UTC),
+					caller.scheduler.getClock(), START.plusSeconds(60)), () -> {
+						at("01:00:01", caller);
+					});
 			assertThat(this.work.runs).containsExactly("index", "job", "index");
 		}
 
