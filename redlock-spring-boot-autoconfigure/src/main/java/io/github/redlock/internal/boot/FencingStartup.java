@@ -7,7 +7,6 @@ package io.github.redlock.internal.boot;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,12 +27,10 @@ import io.github.redlock.internal.client.memory.InMemoryNodes;
 import io.github.redlock.internal.transaction.TransactionGuard;
 import io.github.redlock.internal.transaction.fencing.FencingMode;
 import io.github.redlock.internal.transaction.fencing.FencingObstacle;
-import io.github.redlock.internal.transaction.fencing.FencingTable;
 import io.github.redlock.internal.transaction.fencing.ManagedDatabase;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -49,8 +46,7 @@ import org.springframework.transaction.annotation.TransactionManagementConfigure
 
 /**
  * Opens the fencing tables that the application is known to need, so that a mistake fails
- * the deployment instead of a later call. It then logs which transaction managers are
- * fenced, and why the others are not.
+ * the deployment instead of a later call. The result goes to a {@link FencingReport}.
  */
 public final class FencingStartup implements SmartInitializingSingleton {
 
@@ -111,14 +107,7 @@ public final class FencingStartup implements SmartInitializingSingleton {
 		else if (this.mode == FencingMode.REQUIRED) {
 			throw noFencedManager(names);
 		}
-		Map<Status, List<String>> report = new LinkedHashMap<>();
-		for (String name : names) {
-			Status status = managers.containsKey(name) ? status(databases.get(name), delays.get(name))
-					: Status.UNCHECKED;
-			report.computeIfAbsent(status, (key) -> new ArrayList<>()).add(name);
-		}
-		report.forEach((status, group) -> logger.atLevel(status.level())
-			.log("Under exclusive locks, the transactions of {} {}", group, status.text()));
+		new FencingReport(managers.keySet(), databases, delays).log(names);
 	}
 
 	private static boolean wouldFence(@Nullable ManagedDatabase database) {
@@ -197,7 +186,8 @@ public final class FencingStartup implements SmartInitializingSingleton {
 		Map<String, FencingObstacle> delays = new HashMap<>();
 		databases.forEach((name, database) -> {
 			try {
-				// A proxy may not be equal to itself, so List.contains() could miss it.
+				// A proxy of JavaMelody 2.6.0 is not equal to itself, so List.contains()
+				// would miss it.
 				if (needed.stream().anyMatch((each) -> Objects.equals(each, database.dataSource()))) {
 					database.open();
 				}
@@ -250,34 +240,6 @@ public final class FencingStartup implements SmartInitializingSingleton {
 						+ " if you decorate it, and do not set SYNCHRONIZATION_NEVER. If several application contexts share"
 						+ " that manager, set the property in all of them. The fencing table does not support JTA or R2DBC,"
 						+ " so remove the property if you use those.");
-	}
-
-	private static Status status(@Nullable ManagedDatabase database, @Nullable FencingObstacle delay) {
-		if (database == null) {
-			return Status.NO_DATABASE;
-		}
-		FencingTable table = database.openedTable();
-		if (table != null) {
-			return new Status(Level.INFO, "are fenced in the table " + table.description());
-		}
-		if (delay != null) {
-			return new Status(Level.WARN, "fail until the fencing table can be opened. " + delay.getLocalizedMessage());
-		}
-		String reason = database.unfencedReason();
-		return (reason != null) ? new Status(Level.WARN, "are not fenced. " + reason)
-				: new Status(Level.INFO, "open their fencing table when it is first needed");
-	}
-
-	/** The end of a log message about some managers. */
-	private record Status(Level level, String text) {
-
-		static final Status NO_DATABASE = new Status(Level.INFO, "are not fenced, because only Spring's JDBC and JPA"
-				+ " transaction managers can be, and only with a data source and transaction synchronization");
-
-		static final Status UNCHECKED = new Status(Level.INFO,
-				"are not fenced if their manager is reactive or hides Spring's own manager. A lazy or scoped manager"
-						+ " opens its fencing table when it is first needed");
-
 	}
 
 }
