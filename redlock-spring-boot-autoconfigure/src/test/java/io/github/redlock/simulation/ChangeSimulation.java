@@ -12,7 +12,6 @@ import java.util.EnumSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 
@@ -20,6 +19,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.NodeConflictPolicy;
 import io.github.redlock.event.NodeListConflictEvent;
+import io.github.redlock.internal.core.lock.LockFixtures;
 import io.github.redlock.internal.core.node.MembershipStore;
 import io.github.redlock.internal.core.quorum.CommandTimeout;
 
@@ -176,7 +176,7 @@ final class ChangeSimulation {
 			this.world.runUntil(this.world.now() + check);
 			SimulatedProcess wrong = start(new int[] { current[0] }, 0);
 			this.world.runUntil(this.world.now() + check);
-			if (wrong.redlock().startupConflict().toCompletableFuture().getNow(Optional.empty()).isEmpty()) {
+			if (LockFixtures.startupOf(wrong.redlock()).failure().isEmpty()) {
 				this.world.fail("undetected: an instance has started with an incompatible list");
 			}
 			wrong.end();

@@ -27,10 +27,6 @@ import io.github.redlock.RedlockConfigurationException;
  */
 public final class StartupGate {
 
-	/** The gate of a client whose acquisitions never wait for the check. */
-	public static final StartupGate OPEN = new StartupGate(() -> {
-	}, CompletableFuture.completedFuture(Optional.empty()));
-
 	private final Runnable connect;
 
 	private final CompletableFuture<Optional<String>> conflict;

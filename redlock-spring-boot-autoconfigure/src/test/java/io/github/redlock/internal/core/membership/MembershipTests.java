@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -25,6 +24,7 @@ import io.github.redlock.NodeConflictPolicy;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
+import io.github.redlock.internal.core.lock.LockFixtures;
 import io.github.redlock.internal.core.node.MembershipStore;
 import io.github.redlock.internal.redis.ImmediateLockNode;
 import io.github.redlock.internal.redis.ScriptedRedis;
@@ -149,7 +149,7 @@ class MembershipTests {
 		this.connections = new CompletableFuture<>();
 		DefaultRedlock cold = start("a1 a2 a3");
 		advanceSeconds(14);
-		assertThat(cold.startupConflict()).isNotDone();
+		assertThat(LockFixtures.startupOf(cold).isPending()).isTrue();
 		this.connections.complete(null);
 		assertThat(LogCapture.during(() -> advanceSeconds(0))).isEmpty();
 		assertStarted(cold);
@@ -312,13 +312,14 @@ class MembershipTests {
 	}
 
 	private static void assertStarted(DefaultRedlock redlock) {
-		assertThat(redlock.startupConflict()).isCompletedWithValue(Optional.empty());
+		assertThat(LockFixtures.startupOf(redlock).isPending()).isFalse();
+		assertThat(LockFixtures.startupOf(redlock).failure()).isEmpty();
 	}
 
 	private void assertFailsToStart(DefaultRedlock... instances) {
 		advanceSeconds(12);
-		assertThat(instances).allSatisfy(
-				(instance) -> assertThat(instance.startupConflict()).isCompletedWithValueMatching(Optional::isPresent));
+		assertThat(instances)
+			.allSatisfy((instance) -> assertThat(LockFixtures.startupOf(instance).failure()).isPresent());
 		assertThat(this.recorder.events("nodesConflict")).isEmpty();
 	}
 
