@@ -6,6 +6,7 @@
 package io.github.redlock.internal.core.membership;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The record that an instance periodically writes to each of its nodes.
@@ -19,7 +20,7 @@ record Heartbeat(State state, long sequence, int reached, List<String> addresses
 
 	static Heartbeat parse(String text) {
 		String[] fields = text.split("\\|", -1);
-		return new Heartbeat(State.valueOf(fields[0]), Long.parseLong(fields[1]), Integer.parseInt(fields[2]),
+		return new Heartbeat(State.parse(fields[0]), Long.parseLong(fields[1]), Integer.parseInt(fields[2]),
 				List.of(fields[3].split(",", -1)));
 	}
 
@@ -44,7 +45,15 @@ record Heartbeat(State state, long sequence, int reached, List<String> addresses
 		/**
 		 * The instance has stopped, but some of its lock keys may not have expired yet.
 		 */
-		STOPPED
+		STOPPED;
+
+		/**
+		 * Parse a state. An unknown one comes from a later release, and counts as
+		 * running, so that the node list of that instance is still checked.
+		 */
+		static State parse(String name) {
+			return Stream.of(values()).filter((state) -> state.name().equals(name)).findFirst().orElse(RUNNING);
+		}
 
 	}
 }
