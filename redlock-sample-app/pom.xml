@@ -15,6 +15,7 @@
 		<redlock.module>io.github.redlock.sample</redlock.module>
 		<spring-boot.run.skip>false</spring-boot.run.skip>
 		<maven.deploy.skip>true</maven.deploy.skip>
+		<maven.install.skip>true</maven.install.skip>
 	</properties>
 
 	<dependencies>

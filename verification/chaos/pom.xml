@@ -12,6 +12,10 @@
 	<name>Redlock for Spring Boot: chaos test</name>
 	<description>Runs several processes against real Redis servers under faults, and checks their history. Not published.</description>
 
+	<properties>
+		<maven.install.skip>true</maven.install.skip>
+	</properties>
+
 	<dependencies>
 		<dependency>
 			<groupId>io.github.redlock</groupId>

@@ -12,6 +12,10 @@
 	<name>Redlock for Spring Boot: database tests</name>
 	<description>Tests locks together with JDBC, JPA, JTA, MyBatis, jOOQ, R2DBC and Spring Batch on H2, PostgreSQL, MySQL and MariaDB. Not published.</description>
 
+	<properties>
+		<maven.install.skip>true</maven.install.skip>
+	</properties>
+
 	<dependencies>
 		<dependency>
 			<groupId>io.github.redlock</groupId>
