@@ -102,6 +102,62 @@
 	</build>
 
 	<profiles>
+		<!-- Checks the tests as the profile of the main build does. run.sh enables it for the newest Spring Boot. -->
+		<profile>
+			<id>style-checks</id>
+			<properties>
+				<error-prone.version>2.42.0</error-prone.version>
+			</properties>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.codehaus.mojo</groupId>
+						<artifactId>properties-maven-plugin</artifactId>
+						<version>1.2.1</version>
+						<executions>
+							<execution>
+								<phase>initialize</phase>
+								<goals>
+									<goal>read-project-properties</goal>
+								</goals>
+								<configuration>
+									<files>
+										<file>${maven.multiModuleProjectDirectory}/.mvn/unchecked-tests.properties</file>
+									</files>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-compiler-plugin</artifactId>
+						<executions>
+							<execution>
+								<!-- Tests get Error Prone without NullAway. -->
+								<id>default-testCompile</id>
+								<configuration>
+									<proc>none</proc>
+									<failOnWarning>true</failOnWarning>
+									<compilerArgs combine.self="override">
+										<arg>-XDcompilePolicy=simple</arg>
+										<arg>--should-stop=ifError=FLOW</arg>
+										<arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+										<arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/java/(${unchecked-tests})\.java</arg>
+									</compilerArgs>
+									<annotationProcessorPaths combine.self="override">
+										<path>
+											<groupId>com.google.errorprone</groupId>
+											<artifactId>error_prone_core</artifactId>
+											<version>${error-prone.version}</version>
+										</path>
+									</annotationProcessorPaths>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
 		<!-- Adds the optional dependencies. Disable this profile with -Dbare. -->
 		<profile>
 			<id>full</id>

@@ -60,6 +60,7 @@ run() {
 	# As in the main build, the test JVMs are too short-lived to benefit from the optimizing compiler.
 	local jvm="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dversions.file=$versions"
 	local options=("-Dspring-boot.version=$boot" "-DargLine=$jvm${server:+ -Dredis.server=$server}")
+	[[ $boot != "$newest" ]] || options+=(-Pstyle-checks)
 	case $kind in
 		bare) options+=(-Dbare) ;;
 		nodes) options+=(-Pnodes "-DexcludedGroups=${EXCLUDED_TAGS:-}") ;;

@@ -8,6 +8,7 @@ package io.github.redlock.internal.aop.scheduling;
 import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -98,8 +99,9 @@ class UnreservedTasksTests {
 	}
 
 	private Object triggerOnce(ApplicationContext context, Runnable task) throws InterruptedException {
-		context.getBean(TaskScheduler.class)
+		Future<?> run = context.getBean(TaskScheduler.class)
 			.schedule(task, (times) -> (times.lastScheduledExecution() == null) ? Instant.EPOCH : null);
+		assertThat(run).isNotNull();
 		return nextOutcome();
 	}
 
@@ -146,7 +148,7 @@ class UnreservedTasksTests {
 	@Test
 	void runsManualTaskOnScheduler() {
 		runner(Job.class).run((context) -> {
-			context.getBean(TaskScheduler.class).schedule(takeTask(context), Instant.EPOCH);
+			context.getBean(TaskScheduler.class).schedule(takeTask(context), Instant.EPOCH).get(20, TimeUnit.SECONDS);
 			assertThat(nextOutcome()).isEqualTo(RAN);
 		});
 	}

@@ -77,7 +77,8 @@ class FactoryMethodsTests {
 		@Bean
 		@DistributedLock
 		public Consumer<String> work() {
-			return String::length;
+			return (text) -> {
+			};
 		}
 
 	}
@@ -133,7 +134,8 @@ class FactoryMethodsTests {
 		}
 
 		public Consumer<String> notBean() {
-			return String::length;
+			return (text) -> {
+			};
 		}
 
 	}
