@@ -7,7 +7,7 @@
  * The implementation of {@link io.github.redlock.Redlock}, the code that assembles it,
  * and its optional parts: in-memory nodes and metrics.
  * <p>
- * This group may use every other group except {@code aop}. Start with
+ * This group may use every other group except {@code aop} and {@code boot}. Start with
  * {@link io.github.redlock.internal.client.DefaultRedlock}.
  */
 @NullMarked
