@@ -166,8 +166,8 @@ public enum ResultKind {
 			return ResolvableType.forMethodReturnType(method, targetClass);
 		}
 		catch (NoSuchElementException ex) {
-			// Kotlin's reflection has no Java type for Nothing as a suspending function's
-			// result. Spring's proxy asks for it too, so each call would fail.
+			// Kotlin 2.4.21 has no Java type for Nothing as a suspending function's
+			// result. A proxy of Spring 7.1.1 asks for it too, so each call would fail.
 			throw new MethodDescription(method).unsupported(
 					"Spring's proxy cannot call a suspending function that returns Nothing",
 					"Change the return type to Unit");

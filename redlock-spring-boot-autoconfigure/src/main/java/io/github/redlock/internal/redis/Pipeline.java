@@ -70,9 +70,9 @@ final class Pipeline {
 	private Target target = Target.SINGLE_REQUESTS;
 
 	/**
-	 * Whether the current connection has written a receipt. A {@code WAIT} command covers
-	 * the releases of earlier connections only after a write, and a release that is sent
-	 * again writes nothing else.
+	 * Whether the current connection has written a receipt. On Redis 8.8.0, unlike 6.2.6,
+	 * a {@code WAIT} command covers the releases of earlier connections only after a
+	 * write, and a release that is sent again writes nothing else.
 	 */
 	private boolean receiptWritten;
 

@@ -102,7 +102,7 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 		this.lua.load(new TableLib());
 		LoadState.install(this.lua);
 		LuaC.install(this.lua);
-		// LuaJ ignores the precision of a format.
+		// LuaJ 3.0.1 ignores the precision of a format.
 		LuaValue format = this.lua.get("string").get("format");
 		this.lua.get("string").set("format", new VarArgFunction() {
 			@Override

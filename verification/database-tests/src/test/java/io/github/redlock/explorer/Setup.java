@@ -45,7 +45,7 @@ record Setup(Database database, Set<Option> options) {
 
 	/**
 	 * Return whether the program can run. The JPA transaction manager has no savepoints,
-	 * and Connector/J rejects them on a read-only connection.
+	 * and Connector/J 26.10.0 rejects them on a read-only connection.
 	 */
 	boolean supports(Program program) {
 		if (this.database == Database.MYSQL && Analysis.of(program).contains(Trait.READ_ONLY_SAVEPOINT)) {

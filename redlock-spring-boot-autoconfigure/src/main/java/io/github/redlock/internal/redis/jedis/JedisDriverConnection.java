@@ -37,8 +37,8 @@ import org.springframework.dao.DataAccessResourceFailureException;
  * another thread reads from it. This class is loaded only if Jedis is in use.
  * <p>
  * This class does not use Jedis's own subscriber. With an {@code AuthXManager}, that
- * subscriber keeps sending {@code AUTH} after the subscription has ended, and reopens the
- * closed socket for it.
+ * subscriber in Jedis 8.0.2 keeps sending {@code AUTH} after the subscription has ended,
+ * and reopens the closed socket for it.
  */
 final class JedisDriverConnection extends DriverConnection {
 

@@ -87,6 +87,7 @@ final class JedisSocketSource extends ConnectionSource {
 			.user(StringUtils.hasText(server.credentials().username()) ? server.credentials().username() : null)
 			.password(server.credentials().password())
 			.database(server.database())
+			// With SETINFO, Jedis 7.4.1 reports a full server as a network failure.
 			.clientSetInfoConfig(ClientSetInfoConfig.DISABLED)
 			.timeoutMillis(Math.toIntExact(this.connectTimeout.toMillis()));
 		this.customizer.accept(config);

@@ -88,9 +88,10 @@ final class DedicatedLettuceFactory extends LettuceConnectionFactory {
 	}
 
 	/**
-	 * Begin a copy that owns nothing. With {@code mutate()} alone, the copy would start
-	 * its own I/O threads, publish the metrics a second time, and stop the timer and the
-	 * executors of the original when it is shut down. Setting a part marks it as shared.
+	 * Begin a copy that owns nothing. With {@code mutate()} alone, a copy in Lettuce
+	 * 7.8.0 would start its own I/O threads, publish the metrics a second time, and stop
+	 * the timer and the executors of the original when it is shut down. Setting a part
+	 * marks it as shared.
 	 */
 	private static ClientResources.Builder borrow(ClientResources original) {
 		return original.mutate()

@@ -53,8 +53,8 @@ public final class LettuceDriver implements NodeDriver {
 	 */
 	public LettuceDriver(@Nullable BiConsumer<String, LettuceClientConfigurationBuilder> customizer) {
 		this.customizer = customizer;
-		// Lettuce stops the I/O threads when their last client shuts down, which Netty
-		// logs as an error after each failed connection attempt. Keep one reference.
+		// Lettuce 7.8.0 stops the I/O threads when their last client shuts down, which
+		// Netty logs as an error after each failed connection attempt. Keep a reference.
 		this.resources.eventLoopGroupProvider().allocate(Transports.eventLoopGroupClass());
 	}
 

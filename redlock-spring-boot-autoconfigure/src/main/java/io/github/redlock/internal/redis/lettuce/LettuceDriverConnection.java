@@ -41,8 +41,8 @@ import org.springframework.dao.DataAccessResourceFailureException;
 
 /**
  * A connection that uses the asynchronous Lettuce API directly. A Spring Data Redis
- * pipeline is unsuitable, because it discards all replies if any reply is an error. This
- * class is loaded only if Lettuce is in use.
+ * pipeline is unsuitable, because version 4.2.0 discards all replies if any reply is an
+ * error. This class is loaded only if Lettuce is in use.
  */
 final class LettuceDriverConnection extends DriverConnection {
 

@@ -30,7 +30,8 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 /**
  * Opens connections with the client of a Lettuce factory. A {@code WAIT} command would
  * block the application's commands on the factory's shared connection, and a pooled one
- * can stay on a former master. Such a client connects to the configured address, whatever
+ * can stay on a former master or, in Spring Data Redis 4.2.1, keep a subscription that
+ * was closed during an outage. Such a client connects to the configured address, whatever
  * the factory's {@code ReadFrom} says.
  */
 public final class LettuceFactorySource extends FactorySource<LettuceConnectionFactory> {
@@ -92,8 +93,9 @@ public final class LettuceFactorySource extends FactorySource<LettuceConnectionF
 
 	/**
 	 * Return whether the factory has a static master/replica configuration, which no
-	 * getter reveals. Lettuce rejects a client without an address before it rejects a
-	 * missing codec, so this call never connects.
+	 * getter of Spring Data Redis 4.2.1 reveals: its host is reported as localhost.
+	 * Lettuce rejects a client without an address before it rejects a missing codec, so
+	 * this call never connects.
 	 */
 	private boolean lacksAddress() {
 		try {

@@ -109,7 +109,11 @@ record ReplicationInfo(String id, long offset, Map<String, Replica> replicas, Op
 							|| (offset.getAsLong() == 0 && entry.get("ip").orElse("").equals("0.0.0.0")));
 		}
 
-		/** Return whether it has acknowledged something, and could be promoted. */
+		/**
+		 * Return whether it has acknowledged something, and could be promoted. Redis
+		 * 8.8.0 lists a replica as online while it still loads the snapshot, with offset
+		 * 0.
+		 */
 		boolean hasData() {
 			return this.online && this.offset > 0;
 		}

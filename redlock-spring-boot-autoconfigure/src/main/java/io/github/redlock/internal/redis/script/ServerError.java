@@ -42,8 +42,8 @@ public enum ServerError {
 	NOREPLICAS("NOREPLICAS", false, "the server has fewer replicas than min-replicas-to-write; restore its replicas"),
 
 	/**
-	 * The Redis user lacks a permission. When a command is denied inside a script, some
-	 * servers omit the {@code NOPERM} code, so the message text is matched as well.
+	 * The Redis user lacks a permission. When a command is denied inside a script, Redis
+	 * 7.0.15 omits the {@code NOPERM} code, so the message text is matched as well.
 	 */
 	NOPERM("NOPERM|ACL failure|can't run this command", false,
 			"the Redis user lacks a required permission; grant it"
