@@ -72,7 +72,7 @@ class AutomaticFencingIT {
 		}
 
 		private boolean waitsForRow(Thread thread) {
-			Database kind = Database.valueOf(this.database.url().split(":")[1].toUpperCase(Locale.ROOT));
+			Database kind = Database.valueOf(this.database.url().split(":", -1)[1].toUpperCase(Locale.ROOT));
 			return kind.countRowWaits(this.admin, List.of(thread)) > 0;
 		}
 
