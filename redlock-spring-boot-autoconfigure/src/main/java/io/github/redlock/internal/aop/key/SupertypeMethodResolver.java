@@ -36,7 +36,7 @@ import org.springframework.expression.spel.support.ReflectiveMethodResolver;
  * cannot see. If a class hides a method, the chosen overload must therefore match the
  * classes of the arguments exactly, so that no other could be preferred.
  * <p>
- * SpEL also rates some overloads as equally close, such as {@code of(long)} and
+ * SpEL 7.1.1 also rates some overloads as equally close, such as {@code of(long)} and
  * {@code of(Object)}, and calls the one that reflection lists first. An image can list
  * them in another order than the JVM, so such a call fails. The JDK and Spring's
  * utilities are exempt, because their overloads agree, as for {@code String.valueOf(#id)}

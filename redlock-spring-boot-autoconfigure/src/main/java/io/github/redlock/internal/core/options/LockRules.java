@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
+import io.github.redlock.internal.core.node.ReservedPrefixes;
 import io.github.redlock.internal.core.node.ResourceList;
 import org.jspecify.annotations.Nullable;
 
@@ -50,21 +51,6 @@ public final class LockRules {
 	private static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(1);
 
 	private static final Duration LONGEST_TIMEOUT = Duration.ofDays(1);
-
-	/**
-	 * The text that follows the configured key prefix in the Redis key of a fencing
-	 * counter.
-	 */
-	private static final String FENCE = "fence:{";
-
-	/**
-	 * The text that follows the configured key prefix in the Redis key of a lock's wait
-	 * queue.
-	 */
-	private static final String QUEUE = "lock-queue:{";
-
-	/** The start of the name under which the nodes store the reservation of a time. */
-	public static final String RESERVATION = "scheduled-time:{";
 
 	private LockRules() {
 	}
@@ -184,9 +170,12 @@ public final class LockRules {
 		if (resource == null || resource.isBlank()) {
 			return violation("is null or blank", "Specify the resource to lock");
 		}
-		if (resource.startsWith(FENCE) || resource.startsWith(QUEUE) || resource.startsWith(RESERVATION)) {
-			return violation("begins with '" + FENCE + "', '" + QUEUE + "' or '" + RESERVATION
-					+ "', which are reserved for internal keys", "Use another name");
+		if (resource.startsWith(ReservedPrefixes.FENCE) || resource.startsWith(ReservedPrefixes.QUEUE)
+				|| resource.startsWith(ReservedPrefixes.RESERVATION)) {
+			return violation(
+					"begins with '" + ReservedPrefixes.FENCE + "', '" + ReservedPrefixes.QUEUE + "' or '"
+							+ ReservedPrefixes.RESERVATION + "', which are reserved for internal keys",
+					"Use another name");
 		}
 		return isText(resource) ? Optional.empty()
 				: violation("contains an unpaired surrogate and cannot be encoded in UTF-8",

@@ -8,7 +8,7 @@ package io.github.redlock.internal.core.reservation;
 import java.time.Duration;
 import java.time.Instant;
 
-import io.github.redlock.internal.core.options.LockRules;
+import io.github.redlock.internal.core.node.ReservedPrefixes;
 
 /**
  * The time that a call reserves.
@@ -25,7 +25,7 @@ public record ScheduledTime(Instant due, Instant expiry, Instant now) {
 	}
 
 	static String prefixFor(String resource) {
-		return LockRules.RESERVATION + resource + "}:";
+		return ReservedPrefixes.RESERVATION + resource + "}:";
 	}
 
 	Duration lifetime() {

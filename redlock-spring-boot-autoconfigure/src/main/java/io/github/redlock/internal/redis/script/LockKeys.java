@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
+import io.github.redlock.internal.core.node.ReservedPrefixes;
+
 /**
  * The names of the Redis keys and channels. Lock keys are compatible with other Redlock
  * clients; all other names are specific to this library.
@@ -23,14 +25,12 @@ public final class LockKeys {
 
 	public static final String PROBE = "redlock-probe";
 
-	private static final String FENCE = "fence:{";
-
 	/**
 	 * The prefix of the keys in which instances publish their node lists. This prefix
 	 * starts with the text that is reserved for the keys of fencing counters. The hash
 	 * tag in the prefix places all of these keys in the same slot.
 	 */
-	private static final String NODES = FENCE + "0}:nodes:";
+	private static final String NODES = ReservedPrefixes.FENCE + "0}:nodes:";
 
 	public final String prefix;
 
@@ -56,7 +56,7 @@ public final class LockKeys {
 	}
 
 	private String queueKey(String resource, int slot) {
-		return this.prefix + "lock-queue:{" + Tags.BY_SLOT[slot] + "}:" + resource;
+		return this.prefix + ReservedPrefixes.QUEUE + Tags.BY_SLOT[slot] + "}:" + resource;
 	}
 
 	/**
@@ -119,7 +119,7 @@ public final class LockKeys {
 
 	/** Return the key of the fencing counter for a hash slot. */
 	public String fenceKey(int number) {
-		return this.prefix + FENCE + Tags.BY_SLOT[number] + '}';
+		return this.prefix + ReservedPrefixes.FENCE + Tags.BY_SLOT[number] + '}';
 	}
 
 	/**

@@ -60,7 +60,7 @@ final class SqlErrors {
 
 	/**
 	 * Return whether a query has timed out. PostgreSQL reports that as a cancellation,
-	 * and so does Connector/J for a server-side prepared statement.
+	 * and so does Connector/J 26.10.0 for a server-side prepared statement.
 	 */
 	static boolean isTimeout(@Nullable SQLException error) {
 		return error instanceof SQLTimeoutException || state(error).equals("57014") || state(error).equals("70100");
