@@ -128,6 +128,8 @@ class InspectionIT {
 				(name) -> assertThat(redlock.findLocks(name, 10)).extracting(LockInfo::resource).containsExactly(name));
 		assertThat(redlock.findLocks("", 10)).extracting(LockInfo::resource).isEqualTo(names);
 		assertThat(redlock.findLocks("", 2)).hasSize(2);
+		assertThat(redlock.findLocks("\ud83d", 10)).as("half of a surrogate pair").isEmpty();
+		assertThat(redlock.findLocks("\ud83d", 10)).as("half of a surrogate pair").isEmpty();
 	}
 
 	@Test
