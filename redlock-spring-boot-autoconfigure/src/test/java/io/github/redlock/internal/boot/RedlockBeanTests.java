@@ -14,6 +14,7 @@ import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockBuilderCustomizer;
+import io.github.redlock.autoconfigure.RedlockProperties;
 import io.github.redlock.internal.boot.properties.BuildTimeSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

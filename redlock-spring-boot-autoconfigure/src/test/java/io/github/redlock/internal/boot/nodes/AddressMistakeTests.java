@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.autoconfigure;
+package io.github.redlock.internal.boot.nodes;
 
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +12,7 @@ import java.util.Map;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
+import io.github.redlock.internal.boot.properties.CurrentProperties;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.assertj.core.util.Throwables;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,8 +37,8 @@ class AddressMistakeTests {
 			context.refresh();
 			boolean named = property.startsWith("redlock.sets");
 			return new PropertiesRedlockConnectionDetails(named ? "redlock.sets.other.nodes" : "redlock.nodes", context,
-					(binder) -> named ? RedlockProperties.currentSets(binder).get("other").nodes()
-							: RedlockProperties.currentNodes(binder))
+					(binder) -> named ? CurrentProperties.sets(binder).get("other").nodes()
+							: CurrentProperties.nodes(binder))
 				.getNodes();
 		}
 	}
