@@ -74,7 +74,7 @@ public sealed class RedlockEndpoint {
 	@ReadOperation
 	public Map<String, SetDescription> sets() {
 		Map<String, SetDescription> sets = new LinkedHashMap<>();
-		this.sets.get().forEach((name, redlock) -> sets.put(name, SetDescription.of(redlock.status())));
+		this.sets.get().forEach((name, redlock) -> sets.put(name, SetDescription.of(name, redlock.status())));
 		return sets;
 	}
 
@@ -99,13 +99,16 @@ public sealed class RedlockEndpoint {
 	 * Find up to 1,000 locks by resource prefix across all instances.
 	 * @param set the name of the node set
 	 * @param view must be {@code locks}
-	 * @param prefix the literal prefix of the resource names, or an empty string for all
-	 * locks
+	 * @param prefix the literal prefix of the resource names, or {@code null} or an empty
+	 * string for all locks
 	 * @return the locks, or {@code null} (not found) if there is no such set or view
 	 */
 	@ReadOperation
-	public @Nullable LocksDescription locks(@Selector String set, @Selector String view, String prefix) {
-		return view.equals("locks") ? describe(set, (redlock) -> redlock.findLocks(prefix, MAX_LOCKS + 1), null) : null;
+	@SuppressWarnings("deprecation") // Spring Boot 3.5 ignores JSpecify's annotation.
+	public @Nullable LocksDescription locks(@Selector String set, @Selector String view,
+			@org.springframework.lang.Nullable String prefix) {
+		String start = (prefix != null) ? prefix : "";
+		return view.equals("locks") ? describe(set, (redlock) -> redlock.findLocks(start, MAX_LOCKS + 1), null) : null;
 	}
 
 	private @Nullable LocksDescription describe(String set, Function<Redlock, List<LockInfo>> query,
@@ -211,6 +214,8 @@ public sealed class RedlockEndpoint {
 	/**
 	 * The local state of a node set.
 	 *
+	 * @param hint a text for operators, which says that the lists are local and names the
+	 * requests that cover all instances
 	 * @param quorum the number of nodes required for a quorum
 	 * @param availableNodes the number of available nodes
 	 * @param conflict a description of another instance's incompatible node list, or
@@ -222,13 +227,16 @@ public sealed class RedlockEndpoint {
 	 * @param waiting the acquisitions in progress in this instance
 	 * @param elections the leader elections of this instance
 	 */
-	public record SetDescription(int quorum, int availableNodes, @Nullable String conflict, NextChange nextChange,
-			@Nullable String nextChangeBlockedBy, Map<String, Object> nodes, List<LockDescription> held,
-			List<WaiterDescription> waiting, List<ElectionStatus> elections) {
+	public record SetDescription(String hint, int quorum, int availableNodes, @Nullable String conflict,
+			NextChange nextChange, @Nullable String nextChangeBlockedBy, Map<String, Object> nodes,
+			List<LockDescription> held, List<WaiterDescription> waiting, List<ElectionStatus> elections) {
 
-		static SetDescription of(RedlockStatus status) {
+		static SetDescription of(String set, RedlockStatus status) {
+			String hint = "'held', 'waiting' and 'elections' cover only this instance. To query the nodes for all"
+					+ " instances, append /" + set + "?resource={name} (the holders of one resource) or /" + set
+					+ "/locks (all locks) to the URL of this endpoint.";
 			String blockedBy = status.membership().changeBlockedBy().orElse(null);
-			return new SetDescription(status.quorum(), status.availableNodes(),
+			return new SetDescription(hint, status.quorum(), status.availableNodes(),
 					status.membership().conflict().orElse(null),
 					(blockedBy != null) ? NextChange.BLOCKED : NextChange.READY, blockedBy, RedlockHealth.nodes(status),
 					status.held().stream().map(LockDescription::of).toList(),

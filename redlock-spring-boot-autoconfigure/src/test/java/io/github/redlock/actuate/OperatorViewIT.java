@@ -240,6 +240,8 @@ class OperatorViewIT {
 		assertThat(holder).contains(info);
 		assertThat(get("/redlock/redlock/locks?prefix=order:")).contains(info, "\"truncated\":false");
 		assertThat(get("/redlock/redlock/locks?prefix=")).contains(info);
+		assertThat(get("/redlock/redlock/locks")).contains(info);
+		assertThat(get("/redlock")).startsWith("{\"redlock\":{\"hint\":").contains("/redlock/locks");
 		assertThat(get("/redlock/redlock/locks?prefix=other")).contains("\"locks\":[]");
 		assertThat(send("GET", "/redlock/redlock/unknown?prefix=a").statusCode()).isEqualTo(404);
 		assertThat(send("GET", resourcePath("fence:{1}")).statusCode()).isEqualTo(400);

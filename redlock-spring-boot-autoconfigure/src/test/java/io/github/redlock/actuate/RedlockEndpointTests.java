@@ -108,13 +108,34 @@ class RedlockEndpointTests {
 		assertThat(set.waiting()).containsExactly(new WaiterDescription(List.of("a"), "refund", 2000, thread));
 	}
 
+	@Test
+	void localViewNamesRequestsThatFindLockOfAnotherInstance() {
+		try (InMemoryLocks locks = InMemoryLocks.create()) {
+			locks.hold("order:1", Duration.ofHours(1));
+			RedlockEndpoint endpoint = new RedlockEndpoint(() -> Map.of("billing", locks.getRedlock()));
+			SetDescription set = endpoint.sets().get("billing");
+			assertThat(set.held()).isEmpty();
+			assertThat(set.hint()).contains("only this instance", "/billing?resource={name}", "/billing/locks");
+			assertThat(endpoint.locks("billing", "locks", null).locks()).extracting("resource")
+				.containsExactly("order:1");
+		}
+	}
+
+	/** Spring Boot 3.5 would otherwise answer a request without a prefix with 400. */
+	@Test
+	void prefixHasAnnotationThatEverySupportedSpringBootReads() throws NoSuchMethodException {
+		assertThat(RedlockEndpoint.class.getMethod("locks", String.class, String.class, String.class)
+			.getParameterAnnotations()[2]).extracting((annotation) -> annotation.annotationType().getName())
+			.contains("org.springframework.lang.Nullable");
+	}
+
 	@ParameterizedTest
 	@CsvSource({ "1000, false", "1001, true" })
 	void listsAtMostOneThousandLocks(int count, boolean truncated) {
 		try (InMemoryLocks locks = InMemoryLocks.create()) {
 			IntStream.range(0, count).forEach((i) -> locks.hold("order:" + i, Duration.ofHours(1)));
 			LocksDescription found = new RedlockEndpoint(() -> Map.of("redlock", locks.getRedlock())).locks("redlock",
-					"locks", "");
+					"locks", null);
 			assertThat(found.truncated()).isEqualTo(truncated);
 			assertThat(found.locks()).hasSize(1000)
 				.first()

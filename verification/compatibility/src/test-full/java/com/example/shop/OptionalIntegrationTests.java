@@ -119,6 +119,7 @@ class OptionalIntegrationTests {
 	void endpointReportsHeldAndFreeLocks() throws Exception {
 		LockHandle lock = this.redlock.acquire("order:1", TTL);
 		assertThat(get("/actuator/redlock").body()).contains("order:1");
+		assertThat(get("/actuator/redlock/redlock/locks").body()).contains("order:1");
 		assertThat(get("/actuator/redlock/redlock?resource=order:1").body()).contains("HELD").doesNotContain("FREE");
 		assertThat(get("/actuator/redlock/redlock?resource=order:2").body()).contains("FREE").doesNotContain("HELD");
 		lock.release();
