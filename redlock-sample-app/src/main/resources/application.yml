@@ -20,7 +20,6 @@ redlock:
     - { host: 127.0.0.1, port: 7101 }
     - { host: 127.0.0.1, port: 7102 }
     - { host: 127.0.0.1, port: 7103 }
-  lock-events: ${sample.demo.enabled}
   locks:
     # Buyers wait for a minute, but not through an outage.
     show.fail-fast-after: 5s

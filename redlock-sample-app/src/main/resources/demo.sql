@@ -5,31 +5,47 @@ CREATE TABLE demo_instance (
 	state VARCHAR(1000000) NOT NULL
 );
 
+-- An instance counts as stopped if it has not stored its state for five seconds.
+CREATE VIEW demo_active_instance AS
+	SELECT * FROM demo_instance WHERE last_seen > DATEADD(SECOND, -5, CURRENT_TIMESTAMP);
+
 CREATE TABLE demo_event (
 	id BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-	at TIMESTAMP WITH TIME ZONE DEFAULT CURRENT_TIMESTAMP NOT NULL,
+	at BIGINT NOT NULL,
 	instance VARCHAR(100) NOT NULL,
 	level VARCHAR(20) NOT NULL,
 	text VARCHAR(500) NOT NULL
 );
 
-CREATE TABLE demo_sale (
-	id BIGINT PRIMARY KEY,
-	locked BOOLEAN NOT NULL
-);
-
-CREATE TABLE demo_allocation (
-	sale BIGINT NOT NULL REFERENCES demo_sale,
+CREATE TABLE demo_fencing (
+	id INT PRIMARY KEY CHECK (id = 1),
 	instance VARCHAR(100) NOT NULL,
-	buyers INT NOT NULL,
-	sold_out INT DEFAULT 0 NOT NULL,
-	rejected INT DEFAULT 0 NOT NULL,
-	failed INT DEFAULT 0 NOT NULL,
-	no_quorum INT DEFAULT 0 NOT NULL,
-	finished BOOLEAN DEFAULT FALSE NOT NULL,
-	PRIMARY KEY (sale, instance)
+	progress VARCHAR(1000000) NOT NULL
 );
 
-INSERT INTO show (name, capacity, available) VALUES
-	('gala', 100, 100),
-	('premiere', 50, 50);
+CREATE TABLE demo_sale (
+	show_name VARCHAR(100) PRIMARY KEY REFERENCES show ON DELETE CASCADE,
+	locked BOOLEAN NOT NULL,
+	opens_at TIMESTAMP WITH TIME ZONE NOT NULL,
+	-- The reason why the sale did not start.
+	refusal VARCHAR(500),
+	-- TRUE or NULL, so that the constraint allows only one running sale.
+	running BOOLEAN UNIQUE
+);
+
+CREATE TABLE demo_buyer (
+	show_name VARCHAR(100) NOT NULL REFERENCES demo_sale ON DELETE CASCADE,
+	number INT NOT NULL,
+	instance VARCHAR(100) NOT NULL,
+	instance_name VARCHAR(100) NOT NULL,
+	claimed BOOLEAN DEFAULT FALSE NOT NULL,
+	outcome VARCHAR(20),
+	finished_at TIMESTAMP WITH TIME ZONE,
+	PRIMARY KEY (show_name, number)
+);
+
+CREATE INDEX ON demo_buyer (outcome);
+
+ALTER TABLE ticket ADD sold_at TIMESTAMP WITH TIME ZONE DEFAULT CURRENT_TIMESTAMP NOT NULL;
+
+INSERT INTO show (name, capacity, available) VALUES ('premiere', 50, 50);

@@ -15,20 +15,19 @@ function svgElement(name, attributes, text) {
 
 let renderedKey = "";
 
-export function drawChart(locked, unlocked) {
+export function drawChart(sales) {
 	const chart = byId("chart");
 	const width = Math.max(240, chart.clientWidth);
-	const sales = [locked, unlocked].filter(Boolean);
-	const key = width + " " + sales.map((sale) => sale.id + "/" + sale.points.length).join(" ");
+	const key = width + " " + sales.map((sale) => sale.show.name + "/" + sale.show.sold + "/" + sale.elapsedMillis).join(" ");
 	if (key === renderedKey) {
 		return;
 	}
 	renderedKey = key;
 	const height = 220;
 	const margin = { left: 34, right: 12, top: 14, bottom: 24 };
-	const capacity = sales.length > 0 ? sales[0].capacity : 100;
+	const capacity = sales.length > 0 ? sales[0].show.capacity : 100;
 	const maxMillis = Math.max(4000, ...sales.map((sale) => sale.elapsedMillis));
-	const maxTickets = Math.max(capacity * 1.25, ...sales.map((sale) => sale.sold * 1.08));
+	const maxTickets = Math.max(capacity * 1.25, ...sales.map((sale) => sale.show.sold * 1.08));
 	const x = (millis) => margin.left + (width - margin.left - margin.right) * millis / maxMillis;
 	const y = (tickets) => height - margin.bottom - (height - margin.top - margin.bottom) * tickets / maxTickets;
 	const svg = svgElement("svg", { viewBox: "0 0 " + width + " " + height, width, height, "aria-hidden": "true" });
@@ -48,15 +47,16 @@ export function drawChart(locked, unlocked) {
 			"text-anchor": "middle" }, capacity + " seats (capacity)"));
 	sales.forEach((sale) => svg.append(...series(sale, x, y)));
 	chart.replaceChildren(svg);
-	setAttribute(chart, "aria-label", "Tickets sold over time. " + (sales.length === 0 ? "No sale has been run yet." : sales.map((sale) =>
-		(sale.locked ? "With" : "Without") + " the lock: " + sale.sold + " tickets for " + sale.capacity + " seats in "
+	setAttribute(chart, "aria-label", "Tickets sold over time. " + (sales.length === 0 ? "No data." : sales.map((sale) =>
+		(sale.locked ? "With" : "Without") + " the lock: " + sale.show.sold + " tickets for " + sale.show.capacity + " seats in "
 		+ seconds(sale.elapsedMillis)).join(". ")));
 }
 
 function series(sale, x, y) {
 	const kind = sale.locked ? "locked" : "unlocked";
-	const points = [[0, 0], ...sale.points].map(([millis, sold]) => x(millis).toFixed(1) + "," + y(sold).toFixed(1));
-	const [millis, sold] = sale.points[sale.points.length - 1] || [0, 0];
+	const [millis, sold] = [sale.elapsedMillis, sale.show.sold];
+	const points = [[0, 0], ...sale.ticketMillis.flatMap((time, index) => [[time, index], [time, index + 1]]), [millis, sold]]
+		.map(([time, tickets]) => x(time).toFixed(1) + "," + y(tickets).toFixed(1));
 	return [svgElement("polyline", { class: "line " + kind, points: points.join(" ") }),
 		svgElement("circle", { class: "dot " + kind, cx: x(millis), cy: y(sold), r: 4 })];
 }

@@ -1,7 +1,7 @@
 // Renders the page from a stream of server-sent events. Buttons send requests whose results arrive through the stream.
 
-import { drawChart } from "./chart.js";
-import { button, byId, duration, element, renderList, post, seconds, setAttribute, setText, setEnabled } from "./page.js";
+import { button, byId, duration, element, onClick, renderList, post, seconds, setAttribute, setText, setEnabled } from "./page.js";
+import { renderSales } from "./sale.js";
 
 const NODE_STATES = {
 	UP: { text: "Up", kind: "good", symbol: "●" },
@@ -13,6 +13,8 @@ const STEP_STATES = { PENDING: "Pending", RUNNING: "Running", DONE: "Done", REJE
 
 const MAX_LOCKS = 12;
 
+const MAX_SILENCE_MILLIS = 5000;
+
 let state = null;
 
 // ---- Header
@@ -20,7 +22,7 @@ let state = null;
 const availableNodes = (instance) => instance.nodes.filter((node) => node.state !== "DOWN").length;
 
 function renderHeader() {
-	const local = state.instances.find((each) => each.id === state.id) || state.instances[0];
+	const local = state.instances.find((each) => each.id === state.id);
 	const margin = availableNodes(local) - local.quorum;
 	const pill = byId("quorum");
 	const kind = margin < 0 ? "bad" : (availableNodes(local) < local.nodes.length ? "warning" : "good");
@@ -32,7 +34,7 @@ function renderHeader() {
 		item.querySelector(".leader").hidden = !each.leader;
 	});
 	byId("in-memory").hidden = !local.inMemory;
-	renderNotice(state.databaseAvailable ? "" : "The database is unavailable. Sales, events, and other instances are not being updated.");
+	renderNotice(state.databaseAvailable ? "" : "The database, which runs in the first instance, is unavailable. Sales, events, and other instances cannot be shown.");
 	return local;
 }
 
@@ -71,7 +73,8 @@ function describeNodes(local, owner) {
 		return "The nodes are simulated in memory, so there are no servers to pause or kill.";
 	}
 	if (owner === local) {
-		return "A lock is acquired when a majority of these independent servers grant it. Use the buttons to simulate failures.";
+		return "Simulate a failure: Pause freezes a server, Kill ends its process, Restart keeps its data, and Flush deletes"
+			+ " its data, including the locks.";
 	}
 	return "Node status as seen by this instance."
 		+ (owner ? " To simulate failures, open the instance that started the servers." : "");
@@ -149,6 +152,7 @@ function renderLocks() {
 	const locks = collectLocks(state.locks);
 	byId("locks-error").hidden = Boolean(state.locks.held);
 	byId("locks-empty").hidden = locks.length > 0 || !state.locks.held;
+	setText(byId("locks-more"), locks.length > MAX_LOCKS ? "Only the first " + MAX_LOCKS + " locks are shown." : "");
 	renderList(byId("locks"), locks.slice(0, MAX_LOCKS), (lock) => lock.resource, createLock, updateLock);
 }
 
@@ -182,73 +186,12 @@ function updateLock(item, lock) {
 	].filter(Boolean).join(" · "));
 }
 
-// ---- Sale
-
-const STATISTICS = [
-	["Recorded available seats", (sale) => sale.available],
-	["Tickets sold", (sale) => sale.sold],
-	["Oversold", (sale) => sale.oversold],
-	["Tickets per second", (sale) => (sale.sold * 1000 / Math.max(1, sale.elapsedMillis)).toFixed(1)],
-	["Stale writes rejected", (sale) => sale.locked ? sale.rejected : "–"],
-	["Sold-out responses", (sale) => sale.soldOut],
-	["Failed purchases", (sale) => sale.locked ? sale.failed : "–"]
-];
-
-function renderSale() {
-	const { locked, unlocked } = state.sales;
-	renderList(byId("statistics"), STATISTICS, ([name]) => name, ([name]) => {
-		const row = element("tr");
-		const head = element("th", "", name);
-		head.scope = "row";
-		row.append(head, element("td"), element("td"));
-		return row;
-	}, (row, [name, value]) => {
-		[locked, unlocked].forEach((sale, index) => {
-			const cell = row.children[index + 1];
-			setText(cell, sale ? String(value(sale)) : "–");
-			cell.classList.toggle("oversold", Boolean(sale) && sale.oversold > 0 && name === "Oversold");
-		});
-	});
-	const current = [locked, unlocked].filter(Boolean).sort((a, b) => b.id - a.id)[0];
-	const running = Boolean(current && current.running);
-	setEnabled(byId("sale-locked"), !running);
-	setEnabled(byId("sale-unlocked"), !running);
-	renderResult(current);
-	drawChart(locked, unlocked);
-}
-
-function renderResult(sale) {
-	const result = byId("result");
-	result.className = "result"
-		+ (!sale || sale.running ? "" : sale.oversold > 0 ? " bad" : sale.failed > 0 ? " warning" : " good");
-	// This result stays on the page if a later sale with the lock is rejected.
-	const label = sale && !sale.locked ? "Without the lock: " : "";
-	if (!sale) {
-		setText(result, "No sale has been run yet.");
-	}
-	else if (sale.running) {
-		setText(result, "Selling " + (sale.locked ? "with" : "without") + " the lock to " + sale.buyers + " buyers…");
-	}
-	else if (sale.oversold > 0) {
-		setText(result, label + sale.sold + " tickets sold for " + sale.capacity + " seats: " + sale.oversold + " oversold.");
-	}
-	else if (sale.noQuorum > 0) {
-		setText(result, sale.sold + " of " + sale.capacity + " seats sold. Nothing was oversold, but " + sale.noQuorum
-			+ " purchases failed for lack of a quorum.");
-	}
-	else {
-		setText(result, label + sale.sold + " of " + sale.capacity + " seats sold with no overselling.");
-	}
-}
-
 // ---- Fencing
 
-function renderFencing() {
-	const progress = state.instances.map((each) => each.fencing).sort((a, b) => b.started - a.started)[0];
-	setEnabled(byId("fencing-start"), !progress.running);
-	setText(byId("fencing-start"), progress.running ? "Running…" : "Simulate a paused client");
-	renderList(byId("steps"), progress.steps.map((step, index) => ({ index, ...step })),
-		(step) => progress.started + "/" + step.index, createStep, updateStep);
+function renderFencing({ running, steps }, known) {
+	setEnabled(byId("fencing-start"), known && !running);
+	setText(byId("fencing-start"), running ? "Running…" : "Simulate a paused client");
+	renderList(byId("steps"), steps, (step) => step.title, createStep, updateStep);
 }
 
 function createStep(step) {
@@ -279,9 +222,10 @@ function updateStep(item, step) {
 const timeFormat = new Intl.DateTimeFormat(undefined, { hour: "2-digit", minute: "2-digit", second: "2-digit", hour12: false });
 
 function renderLog(events) {
-	byId("log-empty").hidden = events.length > 0;
+	byId("log-empty").hidden = events.length > 0 || !state?.databaseAvailable;
 	byId("log").hidden = events.length === 0;
-	renderList(byId("log"), events, (event) => event.id, (event) => {
+	// The IDs begin again when the database restarts.
+	renderList(byId("log"), events, (event) => event.at + "/" + event.id, (event) => {
 		const item = element("li", event.level.toLowerCase());
 		const time = element("time", "", timeFormat.format(event.at));
 		time.dateTime = new Date(event.at).toISOString();
@@ -293,53 +237,58 @@ function renderLog(events) {
 // ---- Initialization
 
 function render() {
-	const local = renderHeader();
-	renderNodes(local);
+	document.body.classList.add("live");
+	renderNodes(renderHeader());
 	renderLocks();
-	renderSale();
-	renderFencing();
+	renderSales(state.sales, state.databaseAvailable);
+	renderFencing(state.fencing, state.databaseAvailable);
+	renderLog(state.events);
+}
+
+/** Remove everything that the page can no longer know to be true. */
+function renderDisconnected(reason) {
+	state = null;
+	document.body.classList.remove("live");
+	byId("quorum").className = "pill bad";
+	setText(byId("quorum"), "Disconnected");
+	renderNotice(reason);
+	setText(byId("nodes-hint"), "The state of the nodes is unknown.");
+	["instances", "nodes", "locks", "locks-more"].forEach((id) => byId(id).replaceChildren());
+	["locks-error", "locks-empty"].forEach((id) => byId(id).hidden = true);
+	renderSales([], false);
+	renderFencing({ running: false, steps: [] }, false);
+	renderLog([]);
 }
 
 function connect() {
 	const stream = new EventSource("demo/stream");
+	let silence = 0;
 	stream.addEventListener("state", (event) => {
-		const received = JSON.parse(event.data);
-		if (received.instances.length === 0) {
-			// No instance has reported its nodes yet, so there is nothing to show.
-			return;
-		}
-		state = received;
-		document.body.classList.add("live");
+		clearTimeout(silence);
+		silence = setTimeout(() => renderDisconnected("The application is not responding."), MAX_SILENCE_MILLIS);
+		state = JSON.parse(event.data);
 		render();
 	});
-	stream.addEventListener("log", (event) => renderLog(JSON.parse(event.data)));
 	stream.addEventListener("error", () => {
-		document.body.classList.remove("live");
-		const pill = byId("quorum");
-		pill.className = "pill bad";
-		setText(pill, "Disconnected");
-		renderNotice(stream.readyState === EventSource.CLOSED
-			? "The demo is disabled because this instance uses external servers. The REST API is available at /shows."
+		clearTimeout(silence);
+		renderDisconnected(stream.readyState === EventSource.CLOSED
+			? "The demo is unavailable. It is disabled with external servers, and limits the number of open pages."
+				+ " The REST API is available at /shows."
 			: "The connection to the application was lost. Reconnecting…");
+		// The browser itself would not reconnect after an error response, as from an instance that is stopping.
+		stream.close();
+		setTimeout(connect, 2000);
 	});
 }
 
-function onClick(id, action) {
-	byId(id).addEventListener("click", () => {
-		if (byId(id).getAttribute("aria-disabled") !== "true") {
-			action();
-		}
-	});
-}
-
-onClick("sale-locked", () => post("sales", { locked: true, buyers: 200 }, "Started a sale with the lock"));
-onClick("sale-unlocked", () => post("sales", { locked: false, buyers: 200 }, "Started a sale without the lock"));
-onClick("fencing-start", () => post("fencing", {}, "Started the fencing scenario"));
+onClick(byId("sale-locked"), () => post("sales", { locked: true, buyers: 200 }, "Started a sale with the lock"));
+onClick(byId("sale-unlocked"), () => post("sales", { locked: false, buyers: 200 }, "Started a sale without the lock"));
+onClick(byId("fencing-start"), () => post("fencing", {}, "Started the fencing scenario"));
 byId("hold").addEventListener("submit", (event) => {
 	event.preventDefault();
 	const resource = byId("hold-resource").value;
 	post("locks", { resource, seconds: byId("hold-seconds").value }, "Requested a lock on " + resource);
 });
-window.addEventListener("resize", () => state && renderSale());
-drawChart(undefined, undefined);
+window.addEventListener("resize", () => state && render());
+renderSales([], false);
 connect();

@@ -52,20 +52,32 @@ export function renderList(parent, items, keyOf, create, update) {
 	existing.forEach((child) => child.remove());
 }
 
-export function button(text, onClick) {
+export function button(text, action) {
 	const created = element("button", "", text);
 	created.type = "button";
-	created.addEventListener("click", () => {
-		if (created.getAttribute("aria-disabled") !== "true") {
-			onClick(created);
+	onClick(created, action);
+	return created;
+}
+
+const DOUBLE_CLICK_MILLIS = 600;
+
+const busy = new WeakSet();
+
+/** Run an action on a click. The button is disabled until the result can have arrived, so a double click counts once. */
+export function onClick(target, action) {
+	target.addEventListener("click", async () => {
+		if (target.getAttribute("aria-disabled") !== "true") {
+			busy.add(target);
+			setEnabled(target, false);
+			await action();
+			setTimeout(() => busy.delete(target), DOUBLE_CLICK_MILLIS);
 		}
 	});
-	return created;
 }
 
 /** Set aria-disabled rather than disabled so that the button keeps the keyboard focus. */
 export function setEnabled(target, enabled) {
-	setAttribute(target, "aria-disabled", !enabled);
+	setAttribute(target, "aria-disabled", !enabled || busy.has(target));
 }
 
 export const seconds = (millis) => (millis / 1000).toFixed(1) + " s";

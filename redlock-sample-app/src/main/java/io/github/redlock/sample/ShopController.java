@@ -35,6 +35,8 @@ class ShopController {
 
 	private static final int MAX_BUYERS = 1000;
 
+	private static final int MAX_NAME_LENGTH = 100;
+
 	private final TicketService tickets;
 
 	private final SeatTransferService transfers;
@@ -59,6 +61,10 @@ class ShopController {
 
 	@PostMapping("/shows/{show}/tickets")
 	Map<String, Object> buy(@PathVariable String show, @RequestParam(defaultValue = "walk-in") String buyer) {
+		if (buyer.length() > MAX_NAME_LENGTH) {
+			throw new IllegalArgumentException(
+					"'buyer' must have at most " + MAX_NAME_LENGTH + " characters, but has " + buyer.length() + ".");
+		}
 		return Map.of("show", show, "buyer", buyer, "seat", this.tickets.buy(show, buyer));
 	}
 

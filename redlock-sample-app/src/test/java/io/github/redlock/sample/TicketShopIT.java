@@ -184,6 +184,14 @@ class TicketShopIT {
 	}
 
 	@Test
+	void limitsLengthOfBuyerName() throws Exception {
+		assertThat(post(first, "/shows/musical/tickets?buyer=" + "a".repeat(100)).statusCode()).isEqualTo(200);
+		HttpResponse<String> response = post(first, "/shows/musical/tickets?buyer=" + "a".repeat(101));
+		assertThat(response.statusCode()).isEqualTo(400);
+		assertThat(response.body()).contains("'buyer' must have at most 100 characters");
+	}
+
+	@Test
 	void rejectsInvalidSeatTransfer() throws Exception {
 		assertThat(post(first, "/shows/opera/seats?to=opera&count=1").statusCode()).isEqualTo(400);
 		assertThat(post(first, "/shows/opera/seats?to=musical&count=-1").statusCode()).isEqualTo(400);

@@ -5,119 +5,100 @@
 
 package io.github.redlock.sample.demo;
 
-import java.util.concurrent.CountDownLatch;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
 
 import io.github.redlock.LockLostException;
 import io.github.redlock.NoQuorumException;
-import io.github.redlock.RedlockException;
-import io.github.redlock.sample.demo.DemoRepository.Allocation;
-import io.github.redlock.sample.demo.DemoRepository.Sale;
 import io.github.redlock.sample.demo.EventLog.Level;
+import io.github.redlock.sample.demo.Sale.Outcome;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.dao.DataAccessException;
 import org.springframework.stereotype.Component;
-import org.springframework.transaction.TransactionException;
 
 /**
- * Simulates the concurrent buyers assigned to this instance. Two of the buyers pause
- * between reading and updating the inventory.
+ * Simulates the buyers of a sale. Two of the buyers pause between reading and updating
+ * the inventory.
+ * <p>
+ * The buyers arrive one after another, on a schedule that all instances share. The lock
+ * serves callers in order of arrival, so if each instance started all its buyers at once,
+ * the instance that found the sale first would sell almost every ticket.
  */
 @Component
 @ConditionalOnDemo
 class BuyerSimulator {
 
-	private static final int FIRST_PAUSED_BUYER = 2;
+	private static final Duration ARRIVAL_INTERVAL = Duration.ofMillis(5);
 
-	private static final int SECOND_PAUSED_BUYER = 12;
+	private static final Set<Integer> PAUSED_BUYERS = Set.of(3, 14);
 
 	private static final Logger logger = LoggerFactory.getLogger(BuyerSimulator.class);
 
 	private final DemoTicketService tickets;
 
+	private final SaleRepository sales;
+
 	private final DemoExecutor executor;
 
 	private final EventLog log;
 
-	BuyerSimulator(DemoTicketService tickets, DemoExecutor executor, EventLog log) {
+	BuyerSimulator(DemoTicketService tickets, SaleRepository sales, DemoExecutor executor, EventLog log) {
 		this.tickets = tickets;
+		this.sales = sales;
 		this.executor = executor;
 		this.log = log;
 	}
 
 	/**
-	 * Start one thread for each buyer that is assigned to this instance.
-	 * @param firstNumber the number of the first buyer, chosen so that buyer numbers are
-	 * unique across instances
-	 * @param onCompletion the callback to invoke when all buyers have finished
-	 * @return counters that are updated as the buyers finish
+	 * Start a thread that waits for the buyer's arrival time, attempts the purchase, and
+	 * stores the outcome. If this instance stops first, the thread stores nothing, and
+	 * another instance reports the buyer as not served.
 	 */
-	BuyerCounters start(Sale sale, Allocation allocation, int firstNumber, Runnable onCompletion) {
-		BuyerCounters counters = new BuyerCounters();
-		CountDownLatch remaining = new CountDownLatch(allocation.buyers());
-		for (int i = 0; i < allocation.buyers(); i++) {
-			int buyer = firstNumber + i;
-			boolean paused = i == FIRST_PAUSED_BUYER || i == SECOND_PAUSED_BUYER;
-			this.executor.run("buyer-" + buyer, () -> {
-				try {
-					buy(sale.locked(), paused, buyer, counters);
-				}
-				finally {
-					remaining.countDown();
-				}
-			});
-		}
-		this.executor.run("sale-completion", () -> {
+	void start(Sale sale, int buyer) {
+		Instant arrival = sale.opensAt().plus(ARRIVAL_INTERVAL.multipliedBy(buyer - 1));
+		this.executor.run("buyer-" + buyer, () -> {
 			try {
-				remaining.await();
-				onCompletion.run();
+				Thread.sleep(Math.max(0, Duration.between(Instant.now(), arrival).toMillis()));
+				Outcome outcome = buy(sale, buyer);
+				if (!this.executor.isStopped()) {
+					this.sales.setOutcome(sale, buyer, outcome);
+				}
 			}
 			catch (InterruptedException ex) {
 				Thread.currentThread().interrupt();
 			}
 		});
-		return counters;
 	}
 
-	private void buy(boolean locked, boolean paused, int buyer, BuyerCounters counters) {
+	private Outcome buy(Sale sale, int buyer) throws InterruptedException {
+		boolean paused = PAUSED_BUYERS.contains(buyer);
 		try {
-			if (!sell(locked, paused, buyer)) {
-				counters.recordSoldOut();
-			}
+			return sell(sale, paused, buyer) ? Outcome.SOLD : Outcome.SOLD_OUT;
 		}
 		catch (LockLostException ex) {
 			logger.info("Buyer {} lost the lock: {}", buyer, ex.getMessage());
 			this.log.add(paused ? Level.INFO : Level.WARNING,
 					"Buyer " + buyer + (paused ? " paused on purpose until its lock had expired" : " lost the lock")
 							+ (ex.isRolledBack() ? "; its write was rejected" : ""));
-			if (ex.isRolledBack()) {
-				counters.recordRejected();
-			}
-			else {
-				counters.recordFailed();
-			}
+			return ex.isRolledBack() ? Outcome.REJECTED : Outcome.FAILED;
 		}
 		catch (NoQuorumException ex) {
-			counters.recordNoQuorum();
+			return Outcome.NO_QUORUM;
 		}
-		catch (RedlockException | DataAccessException | TransactionException ex) {
+		catch (RuntimeException ex) {
 			logger.info("Purchase by buyer {} failed: {}", buyer, ex.getMessage());
-			counters.recordFailed();
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			counters.recordFailed();
+			return Outcome.FAILED;
 		}
 	}
 
-	private boolean sell(boolean locked, boolean paused, int buyer) throws InterruptedException {
-		if (locked) {
-			return paused ? this.tickets.sellWithPause(SaleScenario.SHOW, buyer)
-					: this.tickets.sell(SaleScenario.SHOW, buyer);
+	private boolean sell(Sale sale, boolean paused, int buyer) throws InterruptedException {
+		String show = sale.showName();
+		if (sale.locked()) {
+			return paused ? this.tickets.sellWithPause(show, buyer) : this.tickets.sell(show, buyer);
 		}
-		return paused ? this.tickets.sellWithPauseWithoutLock(SaleScenario.SHOW, buyer)
-				: this.tickets.sellWithoutLock(SaleScenario.SHOW, buyer);
+		return paused ? this.tickets.sellWithPauseWithoutLock(show, buyer) : this.tickets.sellWithoutLock(show, buyer);
 	}
 
 }

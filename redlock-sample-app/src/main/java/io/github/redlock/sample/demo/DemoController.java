@@ -6,7 +6,6 @@
 package io.github.redlock.sample.demo;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
@@ -38,9 +37,7 @@ class DemoController {
 
 	private static final Pattern RESOURCE_PATTERN = Pattern.compile("[A-Za-z0-9][A-Za-z0-9:._-]{0,39}");
 
-	private static final MediaType TEXT = new MediaType("text", "plain", StandardCharsets.UTF_8);
-
-	private final DemoStatePublisher publisher;
+	private final DemoState state;
 
 	private final SaleScenario sales;
 
@@ -52,9 +49,9 @@ class DemoController {
 
 	private final AtomicInteger openStreams = new AtomicInteger();
 
-	DemoController(DemoStatePublisher publisher, SaleScenario sales, FencingScenario fencing, LockHoldScenario holds,
+	DemoController(DemoState state, SaleScenario sales, FencingScenario fencing, LockHoldScenario holds,
 			DemoExecutor executor) {
-		this.publisher = publisher;
+		this.state = state;
 		this.sales = sales;
 		this.fencing = fencing;
 		this.holds = holds;
@@ -82,16 +79,9 @@ class DemoController {
 
 	private void sendUpdates(SseEmitter emitter) {
 		try {
-			long sequence = -1;
-			long lastEventId = -1;
 			while (true) {
-				DemoStatePublisher.Snapshot snapshot = this.publisher.awaitSnapshot(sequence);
-				sequence = snapshot.sequence();
-				emitter.send(SseEmitter.event().name("state").data(snapshot.state(), TEXT));
-				if (snapshot.lastEventId() != lastEventId) {
-					lastEventId = snapshot.lastEventId();
-					emitter.send(SseEmitter.event().name("log").data(snapshot.events(), TEXT));
-				}
+				emitter.send(SseEmitter.event().name("state").data(this.state.snapshot(), MediaType.APPLICATION_JSON));
+				Thread.sleep(DemoState.PERIOD_MILLIS);
 			}
 		}
 		catch (IOException | IllegalStateException ex) {

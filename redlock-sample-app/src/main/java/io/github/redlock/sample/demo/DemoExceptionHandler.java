@@ -5,12 +5,12 @@
 
 package io.github.redlock.sample.demo;
 
-import io.github.redlock.LockNotAcquiredException;
-
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.dao.DataAccessException;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
+import org.springframework.transaction.TransactionException;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
@@ -28,13 +28,10 @@ class DemoExceptionHandler {
 		return ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT, String.valueOf(ex.getMessage()));
 	}
 
-	@ExceptionHandler
-	ProblemDetail handleLockNotAcquired(LockNotAcquiredException ex) {
-		return (ex.getReason() == LockNotAcquiredException.Reason.HELD)
-				? ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT,
-						"The lock is held by another caller. Try again.")
-				: ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, "Failed to acquire the lock ("
-						+ ex.getReason() + "). Restart or resume the unavailable nodes.");
+	@ExceptionHandler({ DataAccessException.class, TransactionException.class })
+	ProblemDetail handleDatabaseFailure() {
+		return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE,
+				"The database is unavailable. Start the first instance, and try again.");
 	}
 
 }

@@ -7,36 +7,27 @@ package io.github.redlock.sample.demo;
 
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicInteger;
 
-import org.springframework.context.event.ContextClosedEvent;
-import org.springframework.context.event.EventListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import org.springframework.stereotype.Component;
 
 /**
- * Runs the background tasks of the demo. Worker threads are interrupted as soon as the
- * application context starts closing, so that running tasks do not delay a graceful
- * shutdown.
+ * Runs the background tasks of the demo. {@link DemoState} interrupts them as soon as the
+ * application context starts closing, so that they do not delay a graceful shutdown.
  */
 @Component
 @ConditionalOnDemo
 class DemoExecutor {
 
-	private final ExecutorService workers = Executors.newCachedThreadPool(threadFactory("demo-"));
+	private static final Logger logger = LoggerFactory.getLogger(DemoExecutor.class);
 
-	private final ScheduledExecutorService scheduler = Executors
-		.newSingleThreadScheduledExecutor(threadFactory("demo-scheduler-"));
-
-	private static ThreadFactory threadFactory(String prefix) {
-		AtomicInteger count = new AtomicInteger();
-		return (task) -> {
-			Thread thread = new Thread(task, prefix + count.incrementAndGet());
-			thread.setDaemon(true);
-			return thread;
-		};
-	}
+	private final ExecutorService workers = Executors.newCachedThreadPool((task) -> {
+		Thread thread = new Thread(task, "demo");
+		thread.setDaemon(true);
+		return thread;
+	});
 
 	/**
 	 * Run a task asynchronously on a thread with the given name.
@@ -48,6 +39,9 @@ class DemoExecutor {
 			thread.setName(name);
 			try {
 				task.run();
+			}
+			catch (RuntimeException ex) {
+				logger.warn("Task '{}' failed: {}", name, ex.toString());
 			}
 			finally {
 				thread.setName(originalName);
@@ -61,7 +55,7 @@ class DemoExecutor {
 	void poll(String name, long delayMillis, Runnable task) {
 		run(name, () -> {
 			try {
-				while (!this.workers.isShutdown()) {
+				while (!isStopped()) {
 					task.run();
 					Thread.sleep(delayMillis);
 				}
@@ -72,13 +66,11 @@ class DemoExecutor {
 		});
 	}
 
-	ScheduledExecutorService scheduler() {
-		return this.scheduler;
+	boolean isStopped() {
+		return this.workers.isShutdown();
 	}
 
-	@EventListener(ContextClosedEvent.class)
 	void stop() {
-		this.scheduler.shutdown();
 		this.workers.shutdownNow();
 	}
 

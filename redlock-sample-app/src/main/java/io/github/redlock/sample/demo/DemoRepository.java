@@ -5,143 +5,95 @@
 
 package io.github.redlock.sample.demo;
 
-import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 
-import org.springframework.jdbc.core.DataClassRowMapper;
+import io.github.redlock.sample.demo.EventLog.Event;
+import io.github.redlock.sample.demo.EventLog.Level;
+import tools.jackson.databind.json.JsonMapper;
+
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Repository;
 import org.springframework.transaction.annotation.Transactional;
 
 /**
- * Repository for the demo state that instances share through the database.
+ * Stores the instances, the event log and the progress of the fencing scenario, which all
+ * instances share through the database.
  */
 @Repository
 @ConditionalOnDemo
 class DemoRepository {
 
-	private static final int RETAINED_EVENTS = 500;
+	private static final int RETAINED_EVENTS = 60;
 
 	private static final int MAX_TEXT_LENGTH = 500;
 
-	/**
-	 * An instance is considered stopped if it has not stored its state for three seconds.
-	 */
-	private static final String IS_ACTIVE = "last_seen > DATEADD(SECOND, -3, CURRENT_TIMESTAMP)";
-
 	private final JdbcClient jdbc;
+
+	private final JsonMapper json = JsonMapper.shared();
 
 	DemoRepository(JdbcClient jdbc) {
 		this.jdbc = jdbc;
 	}
 
-	void saveInstanceState(String instance, String state) {
-		this.jdbc.sql(
-				"MERGE INTO demo_instance (id, last_seen, state) KEY (id) VALUES (:instance, CURRENT_TIMESTAMP, :state)")
-			.param("instance", instance)
-			.param("state", state)
+	void saveInstance(InstanceView instance) {
+		this.jdbc.sql("MERGE INTO demo_instance (id, last_seen, state) KEY (id) VALUES (?, CURRENT_TIMESTAMP, ?)")
+			.params(instance.id(), this.json.writeValueAsString(instance))
 			.update();
 	}
 
 	void deleteInstance(String instance) {
-		this.jdbc.sql("DELETE FROM demo_instance WHERE id = :instance").param("instance", instance).update();
+		this.jdbc.sql("DELETE FROM demo_instance WHERE id = ?").param(instance).update();
 	}
 
 	/**
-	 * Return the JSON state of each active instance, ordered by instance ID.
+	 * Return the active instances, ordered by ID.
 	 */
-	List<String> findInstanceStates() {
-		return this.jdbc.sql("SELECT state FROM demo_instance WHERE " + IS_ACTIVE + " ORDER BY id")
-			.query((row, rowNumber) -> row.getString("state"))
+	List<InstanceView> findInstances() {
+		return this.jdbc.sql("SELECT state FROM demo_active_instance ORDER BY id")
+			.query((row, rowNumber) -> this.json.readValue(row.getString("state"), InstanceView.class))
 			.list();
 	}
 
-	List<String> findInstanceIds() {
-		return this.jdbc.sql("SELECT id FROM demo_instance WHERE " + IS_ACTIVE + " ORDER BY id")
-			.query((row, rowNumber) -> row.getString("id"))
-			.list();
-	}
-
-	void addEvent(String instance, String level, String text) {
-		this.jdbc.sql("INSERT INTO demo_event (instance, level, text) VALUES (:instance, :level, :text)")
-			.param("instance", instance)
-			.param("level", level)
-			.param("text", (text.length() > MAX_TEXT_LENGTH) ? text.substring(0, MAX_TEXT_LENGTH - 1) + "…" : text)
+	void addEvent(long at, String instance, Level level, String text) {
+		this.jdbc.sql("INSERT INTO demo_event (at, instance, level, text) VALUES (?, ?, ?, ?)")
+			.params(at, instance, level.name(),
+					(text.length() > MAX_TEXT_LENGTH) ? text.substring(0, MAX_TEXT_LENGTH - 1) + "…" : text)
 			.update();
-	}
-
-	void deleteOldEvents() {
-		this.jdbc.sql("DELETE FROM demo_event WHERE id <= (SELECT MAX(id) FROM demo_event) - :retained")
-			.param("retained", RETAINED_EVENTS)
+		this.jdbc.sql("DELETE FROM demo_event WHERE id <= (SELECT MAX(id) FROM demo_event) - ?")
+			.param(RETAINED_EVENTS)
 			.update();
 	}
 
 	/**
 	 * Return the most recent events, newest first.
 	 */
-	List<Event> findRecentEvents(int count) {
-		return this.jdbc.sql("SELECT id, at, instance, level, text FROM demo_event ORDER BY id DESC LIMIT :count")
-			.param("count", count)
-			.query((row, rowNumber) -> new Event(row.getLong("id"),
-					row.getObject("at", OffsetDateTime.class).toInstant().toEpochMilli(), row.getString("instance"),
-					row.getString("level"), row.getString("text")))
+	List<Event> findEvents() {
+		return this.jdbc.sql("SELECT id, at, instance, level, text FROM demo_event ORDER BY at DESC, id DESC")
+			.query((row, rowNumber) -> new Event(row.getLong("id"), row.getLong("at"), row.getString("instance"),
+					Level.valueOf(row.getString("level")), row.getString("text")))
 			.list();
 	}
 
-	long findLastEventId() {
-		return this.jdbc.sql("SELECT COALESCE(MAX(id), 0) FROM demo_event").query(Long.class).single();
+	void saveFencingProgress(String instance, ScenarioProgress progress) {
+		this.jdbc.sql("MERGE INTO demo_fencing KEY (id) VALUES (1, ?, ?)")
+			.params(instance, this.json.writeValueAsString(progress))
+			.update();
 	}
 
 	/**
-	 * Insert a sale together with its buyer allocations.
-	 * @return the ID of the sale
+	 * Return the progress of the latest fencing scenario. A scenario has failed if its
+	 * instance stopped before the end.
 	 */
-	@Transactional
-	public long addSale(boolean locked, List<Allocation> allocations) {
-		long id = this.jdbc.sql("SELECT COALESCE(MAX(id), 0) + 1 FROM demo_sale").query(Long.class).single();
-		this.jdbc.sql("INSERT INTO demo_sale (id, locked) VALUES (:id, :locked)")
-			.param("id", id)
-			.param("locked", locked)
-			.update();
-		for (Allocation allocation : allocations) {
-			this.jdbc.sql("INSERT INTO demo_allocation (sale, instance, buyers) VALUES (:sale, :instance, :buyers)")
-				.param("sale", id)
-				.param("instance", allocation.instance())
-				.param("buyers", allocation.buyers())
-				.update();
-		}
-		return id;
-	}
-
-	Optional<Sale> findLastSale() {
-		return this.jdbc.sql("SELECT id, locked FROM demo_sale ORDER BY id DESC LIMIT 1")
-			.query(DataClassRowMapper.newInstance(Sale.class))
+	Optional<ScenarioProgress> findFencingProgress() {
+		return this.jdbc
+			.sql("SELECT progress, instance IN (SELECT id FROM demo_active_instance) AS active FROM demo_fencing")
+			.query((row, rowNumber) -> {
+				ScenarioProgress progress = this.json.readValue(row.getString("progress"), ScenarioProgress.class);
+				return (progress.running() && !row.getBoolean("active"))
+						? progress.fail("The instance that ran the scenario has stopped.") : progress;
+			})
 			.optional();
-	}
-
-	List<Allocation> findAllocations(long sale) {
-		return this.jdbc.sql(
-				"SELECT instance, buyers, sold_out, rejected, failed, no_quorum, finished FROM demo_allocation WHERE sale = :sale"
-						+ " ORDER BY instance")
-			.param("sale", sale)
-			.query(DataClassRowMapper.newInstance(Allocation.class))
-			.list();
-	}
-
-	void updateAllocation(long sale, Allocation allocation) {
-		this.jdbc.sql("""
-				UPDATE demo_allocation SET sold_out = :soldOut, rejected = :rejected, failed = :failed,
-				no_quorum = :noQuorum, finished = :finished
-				WHERE sale = :sale AND instance = :instance""")
-			.param("soldOut", allocation.soldOut())
-			.param("rejected", allocation.rejected())
-			.param("failed", allocation.failed())
-			.param("noQuorum", allocation.noQuorum())
-			.param("finished", allocation.finished())
-			.param("sale", sale)
-			.param("instance", allocation.instance())
-			.update();
 	}
 
 	/**
@@ -149,44 +101,8 @@ class DemoRepository {
 	 */
 	@Transactional
 	public void reset(String show) {
-		this.jdbc.sql("DELETE FROM ticket WHERE show_name = :show").param("show", show).update();
-		this.jdbc.sql("UPDATE show SET available = capacity WHERE name = :show").param("show", show).update();
-	}
-
-	/**
-	 * An entry in the event log.
-	 *
-	 * @param id the ID, which increases with each entry
-	 * @param at the timestamp in milliseconds since the epoch
-	 * @param instance the name of the instance that logged the event
-	 * @param level the name of the {@link EventLog.Level}
-	 * @param text the message
-	 */
-	record Event(long id, long at, String instance, String level, String text) {
-	}
-
-	/**
-	 * A simulated ticket sale.
-	 *
-	 * @param id the ID, which increases with each sale
-	 * @param locked whether buyers use the lock
-	 */
-	record Sale(long id, boolean locked) {
-	}
-
-	/**
-	 * The buyers assigned to one instance and their results.
-	 *
-	 * @param instance the instance ID
-	 * @param buyers the number of buyers
-	 * @param soldOut the number of buyers that found the show sold out
-	 * @param rejected the number of writes rejected because the lock was lost
-	 * @param failed the number of purchases that failed with a lock or database error
-	 * @param noQuorum how many of those failed for lack of a quorum
-	 * @param finished whether all buyers have finished
-	 */
-	record Allocation(String instance, int buyers, int soldOut, int rejected, int failed, int noQuorum,
-			boolean finished) {
+		this.jdbc.sql("DELETE FROM ticket WHERE show_name = ?").param(show).update();
+		this.jdbc.sql("UPDATE show SET available = capacity WHERE name = ?").param(show).update();
 	}
 
 }

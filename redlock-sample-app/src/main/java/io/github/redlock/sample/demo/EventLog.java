@@ -7,29 +7,25 @@ package io.github.redlock.sample.demo;
 
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.LinkedBlockingQueue;
 
-import io.github.redlock.LockNotAcquiredException.Reason;
-import io.github.redlock.event.LockAcquiredEvent;
+import io.github.redlock.event.LeaderElectedEvent;
 import io.github.redlock.event.LockLostEvent;
-import io.github.redlock.event.LockNotAcquiredEvent;
 import io.github.redlock.event.LockReleaseFailedEvent;
-import io.github.redlock.event.LockReleasedEvent;
 import io.github.redlock.event.NodeDownEvent;
 import io.github.redlock.event.NodeUpEvent;
 import io.github.redlock.event.QuorumLostEvent;
 import io.github.redlock.event.QuorumRegainedEvent;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.event.EventListener;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.stereotype.Component;
 
 /**
- * Collects lock events and demo messages for the event log on the demo page. Acquire and
- * release events for individual ticket purchases are omitted, and {@link BuyerSimulator}
- * reports their lost locks.
+ * Collects the library's events and the demo's messages for the event log on the demo
+ * page. The log ignores the events that occur for each call, such as a failed
+ * acquisition, because one sale would push all other entries out of view. The result of
+ * the sale counts those failures instead.
  * <p>
  * This class is thread-safe and does not block callers. Entries are buffered until
  * {@link #flush} writes them to the database.
@@ -40,38 +36,19 @@ class EventLog {
 
 	private static final int MAX_BUFFERED = 1000;
 
-	private final Queue<Entry> buffer = new ConcurrentLinkedQueue<>();
-
-	private final AtomicInteger count = new AtomicInteger();
+	private final Queue<Entry> buffer = new LinkedBlockingQueue<>(MAX_BUFFERED);
 
 	void add(Level level, String text) {
-		if (this.count.incrementAndGet() > MAX_BUFFERED) {
-			this.count.decrementAndGet();
-			return;
-		}
-		this.buffer.add(new Entry(level, text));
+		this.buffer.offer(new Entry(System.currentTimeMillis(), level, text));
 	}
 
 	/**
 	 * Write the buffered entries to the database.
 	 */
 	void flush(DemoRepository repository, String instance) {
-		boolean written = false;
-		for (Entry entry = next(); entry != null; entry = next()) {
-			repository.addEvent(instance, entry.level().name(), entry.text());
-			written = true;
+		for (Entry entry = this.buffer.poll(); entry != null; entry = this.buffer.poll()) {
+			repository.addEvent(entry.at(), instance, entry.level(), entry.text());
 		}
-		if (written) {
-			repository.deleteOldEvents();
-		}
-	}
-
-	private @Nullable Entry next() {
-		Entry entry = this.buffer.poll();
-		if (entry != null) {
-			this.count.decrementAndGet();
-		}
-		return entry;
 	}
 
 	@EventListener
@@ -96,17 +73,8 @@ class EventLog {
 	}
 
 	@EventListener
-	void on(LockAcquiredEvent event) {
-		if (!isTicketPurchase(event.resources()) && !event.resources().contains("sales-report")) {
-			add(Level.INFO, "Acquired " + text(event.resources()) + ", token " + event.fencingToken().orElse(0));
-		}
-	}
-
-	@EventListener
-	void on(LockReleasedEvent event) {
-		if (event.wasValid() && !isTicketPurchase(event.resources())) {
-			add(Level.INFO, "Released " + text(event.resources()) + ", token " + event.fencingToken().orElse(0));
-		}
+	void on(LeaderElectedEvent event) {
+		add(Level.INFO, "Elected as the leader");
 	}
 
 	@EventListener
@@ -122,18 +90,9 @@ class EventLog {
 				+ " was not confirmed by a quorum; the remaining keys will expire");
 	}
 
-	/**
-	 * Log acquisition failures other than ordinary contention.
-	 */
-	@EventListener
-	void on(LockNotAcquiredEvent event) {
-		if (event.error().getReason() != Reason.HELD) {
-			add(Level.WARNING, "Failed to acquire " + text(event.resources()) + ": " + event.error().getReason());
-		}
-	}
-
+	/** {@link BuyerSimulator} reports the lost locks of a sale, with their cause. */
 	private static boolean isTicketPurchase(List<String> resources) {
-		return resources.contains("show:" + SaleScenario.SHOW);
+		return resources.get(0).startsWith("show:" + Sale.SHOW_PREFIX);
 	}
 
 	private static String text(List<String> resources) {
@@ -146,7 +105,19 @@ class EventLog {
 		return (message != null) ? message : cause.getClass().getSimpleName();
 	}
 
-	private record Entry(Level level, String text) {
+	private record Entry(long at, Level level, String text) {
+	}
+
+	/**
+	 * A stored entry.
+	 *
+	 * @param id the ID in the database
+	 * @param at the timestamp in milliseconds since the epoch
+	 * @param instance the name of the instance that logged the event
+	 * @param level the severity
+	 * @param text the message
+	 */
+	record Event(long id, long at, String instance, Level level, String text) {
 	}
 
 	/**

@@ -5,22 +5,21 @@
 
 package io.github.redlock.sample.demo;
 
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
+import io.github.redlock.LockContentionException;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
+import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
-import io.github.redlock.RedlockException;
 import io.github.redlock.sample.Show;
 import io.github.redlock.sample.ShowRepository;
 import io.github.redlock.sample.demo.EventLog.Level;
 import io.github.redlock.sample.demo.ScenarioProgress.StepState;
 
-import org.springframework.dao.DataAccessException;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -48,16 +47,24 @@ class FencingScenario {
 	private static final LockOptions NO_RENEWAL = LockOptions.builder()
 		.ttl(TTL)
 		.waitTime(TIMEOUT)
+		.failFastAfter(Duration.ofSeconds(5))
 		.autoExtend(false)
+		.build();
+
+	/** The short wait covers a run that has finished, but has yet to release its lock. */
+	private static final LockOptions ONE_RUN_AT_A_TIME = LockOptions.builder()
+		.ttl(Duration.ofSeconds(6))
+		.waitTime(Duration.ofSeconds(1))
+		.autoExtend(true)
 		.build();
 
 	private static final List<String> STEPS = List.of("Client A acquires the lock", "Client A reads the inventory",
 			"Client A pauses", "Redis loses the lock", "Client B acquires the lock and sells a seat",
 			"Client A resumes and attempts to write", "The fencing table rejects the transaction");
 
-	private final Redlock redlock;
+	static final ScenarioProgress NOT_STARTED = ScenarioProgress.pending(STEPS);
 
-	private final ScenarioGuard guard;
+	private final Redlock redlock;
 
 	private final ShowRepository shows;
 
@@ -67,57 +74,65 @@ class FencingScenario {
 
 	private final DemoExecutor executor;
 
+	private final LocalInstance instance;
+
 	private final EventLog log;
 
-	private final Clock clock = Clock.systemUTC();
+	private volatile ScenarioProgress progress = NOT_STARTED;
 
-	private volatile ScenarioProgress progress = ScenarioProgress.pending(STEPS);
-
-	FencingScenario(Redlock redlock, ScenarioGuard guard, ShowRepository shows, DemoRepository repository,
-			TransactionTemplate transaction, DemoExecutor executor, EventLog log) {
+	FencingScenario(Redlock redlock, ShowRepository shows, DemoRepository repository, TransactionTemplate transaction,
+			DemoExecutor executor, LocalInstance instance, EventLog log) {
 		this.redlock = redlock;
-		this.guard = guard;
 		this.shows = shows;
 		this.repository = repository;
 		this.transaction = transaction;
 		this.executor = executor;
+		this.instance = instance;
 		this.log = log;
-	}
-
-	ScenarioProgress progress() {
-		return this.progress;
 	}
 
 	/**
 	 * Start the scenario in the background.
-	 * @throws DemoConflictException if the scenario is already running on any instance
+	 * @throws DemoConflictException if the scenario is already running on any instance,
+	 * or if no quorum is available
 	 */
 	void start() {
-		LockHandle lock = this.guard.acquire(SCENARIO_RESOURCE,
-				"The fencing scenario is already running. Wait for it to finish.");
-		this.progress = ScenarioProgress.pending(STEPS).start(this.clock.millis());
-		this.executor.run("client-a", () -> run(lock));
+		try {
+			LockHandle lock = this.redlock.acquire(SCENARIO_RESOURCE, ONE_RUN_AT_A_TIME);
+			this.executor.run("client-a", () -> run(lock));
+		}
+		catch (LockContentionException ex) {
+			throw new DemoConflictException("The fencing scenario is already running. Wait for it to finish.");
+		}
+		catch (NoQuorumException ex) {
+			String text = "The scenario did not start: too few nodes are available for a quorum.";
+			this.repository.saveFencingProgress(this.instance.id(), NOT_STARTED.fail(text));
+			throw new DemoConflictException(text);
+		}
 	}
 
 	private void run(LockHandle scenarioLock) {
-		try (scenarioLock) {
-			this.redlock.run(RESOURCE, TTL, (lock) -> this.repository.reset(SHOW));
+		try {
+			update((previous) -> NOT_STARTED.start());
 			runSteps();
 			update(ScenarioProgress::finish);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			update((current) -> current.fail("Interrupted by application shutdown."));
 		}
-		catch (RedlockException | DataAccessException ex) {
+		catch (RuntimeException ex) {
 			update((current) -> current.fail("Scenario failed: " + ex.getMessage()));
+		}
+		finally {
+			scenarioLock.release();
 		}
 	}
 
 	private void runSteps() throws InterruptedException {
-		startStep(0);
+		startAcquisitionStep(0);
 		LockHandle lock = this.redlock.acquire(RESOURCE, NO_RENEWAL);
 		try {
+			this.repository.reset(SHOW);
 			completeStep(0, "The lock has fencing token " + lock.fencingToken() + ".");
 			startStep(1);
 			int available = this.shows.find(SHOW).available();
@@ -127,7 +142,7 @@ class FencingScenario {
 			startStep(3);
 			this.redlock.forceRelease(RESOURCE);
 			completeStep(3, "The keys disappear, as in a failover. Client A is not notified.");
-			startStep(4);
+			startAcquisitionStep(4);
 			completeStep(4, sellAsClientB());
 			startStep(5);
 			completeStep(5,
@@ -171,6 +186,14 @@ class FencingScenario {
 		});
 	}
 
+	private void startAcquisitionStep(int step) {
+		String text = this.redlock.inspect(RESOURCE)
+			.map((held) -> "Waiting up to " + TIMEOUT.toSeconds() + " seconds, because " + RESOURCE + " is held by "
+					+ String.join(", ", held.owners()) + ".")
+			.orElse("");
+		update((current) -> current.withStep(step, text, StepState.RUNNING));
+	}
+
 	private void startStep(int step) {
 		update((current) -> current.withStep(step, "", StepState.RUNNING));
 	}
@@ -185,11 +208,12 @@ class FencingScenario {
 	}
 
 	/**
-	 * Update the progress of the scenario. No synchronization is needed because only the
+	 * Store the progress of the scenario. No synchronization is needed because only the
 	 * thread that runs the scenario calls this method.
 	 */
 	private void update(UnaryOperator<ScenarioProgress> operation) {
 		this.progress = operation.apply(this.progress);
+		this.repository.saveFencingProgress(this.instance.id(), this.progress);
 	}
 
 }

@@ -22,10 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the node status as seen by this instance
  * @param servers the process state of each embedded server started by this instance,
  * keyed by node name
- * @param fencing the progress of the last fencing scenario run on this instance
  */
 record InstanceView(String id, String name, int port, boolean leader, boolean inMemory, int quorum,
-		List<NodeView> nodes, Map<String, String> servers, ScenarioProgress fencing) {
+		List<NodeView> nodes, Map<String, String> servers) {
 
 	/**
 	 * The status of a Redis node as seen by one instance.

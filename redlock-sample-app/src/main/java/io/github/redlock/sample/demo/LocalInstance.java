@@ -5,6 +5,8 @@
 
 package io.github.redlock.sample.demo;
 
+import java.util.UUID;
+
 import io.github.redlock.autoconfigure.RedlockProperties;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +25,8 @@ import org.springframework.stereotype.Component;
 class LocalInstance {
 
 	private static final Logger logger = LoggerFactory.getLogger(LocalInstance.class);
+
+	private final UUID uuid = UUID.randomUUID();
 
 	private final boolean inMemoryLocks;
 
@@ -57,11 +61,11 @@ class LocalInstance {
 	}
 
 	/**
-	 * Return a unique ID. The process ID distinguishes instances that use the same port
-	 * on different hosts.
+	 * Return a unique ID that sorts by port. A restarted instance has a new ID, because
+	 * the work of its predecessor has ended.
 	 */
 	String id() {
-		return this.port + "-" + ProcessHandle.current().pid();
+		return this.port + "-" + this.uuid;
 	}
 
 }

@@ -64,7 +64,7 @@ class LockHoldScenario {
 			catch (InterruptedException ex) {
 				Thread.currentThread().interrupt();
 			}
-			catch (RedlockException ex) {
+			catch (RedlockException | IllegalArgumentException ex) {
 				this.log.add(Level.WARNING, resource + ": " + ex.getMessage());
 			}
 			finally {
@@ -75,11 +75,13 @@ class LockHoldScenario {
 
 	private void hold(String resource, Duration time) throws InterruptedException {
 		this.redlock.runChecked(resource, OPTIONS, (lock) -> {
+			this.log.add(Level.INFO, "Acquired " + resource + ", token " + lock.fencingToken());
 			long start = System.nanoTime();
 			while (lock.isValid() && System.nanoTime() - start < time.toNanos()) {
 				Thread.sleep(POLL_MILLIS);
 			}
 		});
+		this.log.add(Level.INFO, "Released " + resource);
 	}
 
 }

@@ -6,133 +6,98 @@
 package io.github.redlock.sample.demo;
 
 import java.time.Duration;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 
-import io.github.redlock.LockHandle;
 import io.github.redlock.Redlock;
-import io.github.redlock.RedlockException;
-import io.github.redlock.sample.Show;
-import io.github.redlock.sample.ShowRepository;
-import io.github.redlock.sample.demo.DemoRepository.Allocation;
+import io.github.redlock.RedlockStatus;
 import io.github.redlock.sample.demo.EventLog.Level;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
-import org.springframework.dao.DataAccessException;
+import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.stereotype.Component;
 
 /**
- * Starts a simulated ticket sale and distributes its buyers evenly across the active
- * instances. Only one sale runs at a time.
+ * Starts and ends simulated ticket sales. The instance that receives the request only
+ * stores the sale. Each instance then finds the sale in the database and starts its share
+ * of the buyers, and any instance can end the sale.
  */
 @Component
 @ConditionalOnDemo
 class SaleScenario {
 
-	static final String SHOW = "gala";
-
-	private static final String RESOURCE = "demo:sale";
-
-	private static final Logger logger = LoggerFactory.getLogger(SaleScenario.class);
-
-	private static final Duration TTL = Duration.ofSeconds(6);
-
-	private static final Duration MAX_DURATION = Duration.ofMinutes(3);
-
-	private static final int POLL_MILLIS = 100;
+	/**
+	 * The time that each instance has to find the sale before the first buyer arrives.
+	 */
+	private static final Duration OPENING_DELAY = Duration.ofMillis(600);
 
 	private final Redlock redlock;
 
-	private final ScenarioGuard guard;
+	private final SaleRepository sales;
 
 	private final DemoRepository repository;
 
-	private final ShowRepository shows;
-
-	private final DemoExecutor executor;
+	private final BuyerSimulator buyers;
 
 	private final EventLog log;
 
-	SaleScenario(Redlock redlock, ScenarioGuard guard, DemoRepository repository, ShowRepository shows,
-			DemoExecutor executor, EventLog log) {
+	SaleScenario(Redlock redlock, SaleRepository sales, DemoRepository repository, BuyerSimulator buyers,
+			EventLog log) {
 		this.redlock = redlock;
-		this.guard = guard;
+		this.sales = sales;
 		this.repository = repository;
-		this.shows = shows;
-		this.executor = executor;
+		this.buyers = buyers;
 		this.log = log;
 	}
 
 	/**
-	 * Start a sale.
-	 * @throws DemoConflictException if a sale is already running
+	 * Start a sale. A sale that cannot start is stored too, so that its reason replaces
+	 * the previous result on all pages.
+	 * @throws DemoConflictException if the sale did not start
 	 */
 	void start(boolean locked, int buyers) {
-		LockHandle lock = this.guard.acquire(RESOURCE, "A sale is already running. Wait for it to finish.");
-		boolean started = false;
+		List<InstanceView> instances = this.repository.findInstances();
+		String refusal = findRefusal(locked, instances);
+		Sale sale = new Sale(Sale.SHOW_PREFIX + UUID.randomUUID().toString().substring(0, 8), locked,
+				Instant.now().plus(OPENING_DELAY), refusal, true);
 		try {
-			this.redlock.run("show:" + SHOW, TTL, (showLock) -> this.repository.reset(SHOW));
-			long sale = this.repository.addSale(locked, allocate(buyers));
-			this.log.add(Level.INFO, "Sale " + sale + " started " + (locked ? "with the lock: " : "without the lock: ")
-					+ buyers + " buyers");
-			this.executor.run("sale-" + sale, () -> awaitCompletion(sale, lock));
-			started = true;
+			this.sales.add(sale, buyers, (refusal != null) ? List.of() : instances);
 		}
-		finally {
-			if (!started) {
-				lock.release();
-			}
+		catch (DuplicateKeyException | ConcurrencyFailureException ex) {
+			throw new DemoConflictException("A sale is already running. Wait for it to finish.");
 		}
+		if (refusal != null) {
+			throw new DemoConflictException("The sale did not start: " + refusal);
+		}
+		this.log.add(Level.INFO,
+				"Started a sale " + (locked ? "with" : "without") + " the lock for " + buyers + " buyers");
 	}
 
-	private List<Allocation> allocate(int buyers) {
-		List<String> instances = this.repository.findInstanceIds();
-		if (instances.isEmpty()) {
-			throw new DemoConflictException("The application is still starting. Try again in a moment.");
+	private @Nullable String findRefusal(boolean locked, List<InstanceView> instances) {
+		RedlockStatus status = this.redlock.status();
+		if (locked && status.availableNodes() < status.quorum()) {
+			return "too few nodes are available for a quorum. Start or resume a node.";
 		}
-		List<Allocation> allocations = new ArrayList<>();
-		for (int i = 0; i < instances.size(); i++) {
-			int count = buyers * (i + 1) / instances.size() - buyers * i / instances.size();
-			allocations.add(new Allocation(instances.get(i), count, 0, 0, 0, 0, false));
-		}
-		return allocations;
+		return instances.isEmpty() ? "the application is still starting. Try again in a moment." : null;
 	}
 
 	/**
-	 * Wait until all buyers have finished, and then log the result. While this method
-	 * waits, it holds the lock that prevents another sale from starting.
+	 * Start this instance's buyers for the running sale, and end a complete sale. Each
+	 * instance calls this method periodically.
 	 */
-	private void awaitCompletion(long sale, LockHandle lock) {
-		try (lock) {
-			long start = System.nanoTime();
-			while (isRunning(sale) && System.nanoTime() - start < MAX_DURATION.toNanos()) {
-				Thread.sleep(POLL_MILLIS);
+	void advance(String instance) {
+		this.sales.findRunning().ifPresent((sale) -> {
+			this.sales.claimBuyers(sale, instance).forEach((buyer) -> this.buyers.start(sale, buyer));
+			if (this.sales.finishIfComplete(sale)) {
+				this.sales.findViews()
+					.stream()
+					.filter((view) -> view.sale().showName().equals(sale.showName()))
+					.map(SaleView::result)
+					.forEach((result) -> this.log.add(result.level(), result.text()));
 			}
-			Show show = this.shows.find(SHOW);
-			int oversold = show.sold() - show.capacity();
-			int noQuorum = this.repository.findAllocations(sale).stream().mapToInt(Allocation::noQuorum).sum();
-			this.log.add((oversold > 0) ? Level.ERROR : (noQuorum > 0) ? Level.WARNING : Level.SUCCESS,
-					"Sale " + sale + " finished: " + show.sold() + " tickets sold for " + show.capacity() + " seats"
-							+ ((oversold > 0) ? ", " + oversold + " oversold" : "")
-							+ ((noQuorum > 0) ? ", " + noQuorum + " purchases failed for lack of a quorum" : ""));
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
-		catch (RedlockException | DataAccessException ex) {
-			logger.warn("Failed to complete sale {}", sale, ex);
-		}
-	}
-
-	/**
-	 * Return whether any active instance still has unfinished buyers.
-	 */
-	boolean isRunning(long sale) {
-		List<String> active = this.repository.findInstanceIds();
-		return this.repository.findAllocations(sale)
-			.stream()
-			.anyMatch((allocation) -> !allocation.finished() && active.contains(allocation.instance()));
+		});
 	}
 
 }

@@ -11,43 +11,37 @@ import java.util.List;
 /**
  * Immutable snapshot of the progress of the fencing scenario.
  *
- * @param started the start time in milliseconds since the epoch, or 0 if the scenario has
- * not been started
  * @param running whether the scenario is running
  * @param steps the steps in execution order
  */
-record ScenarioProgress(long started, boolean running, List<Step> steps) {
+record ScenarioProgress(boolean running, List<Step> steps) {
 
 	static ScenarioProgress pending(List<String> titles) {
-		return new ScenarioProgress(0, false,
+		return new ScenarioProgress(false,
 				titles.stream().map((title) -> new Step(title, "", StepState.PENDING)).toList());
 	}
 
-	ScenarioProgress start(long now) {
-		return new ScenarioProgress(now, true, this.steps);
+	ScenarioProgress start() {
+		return new ScenarioProgress(true, this.steps);
 	}
 
 	ScenarioProgress withStep(int index, String text, StepState state) {
 		List<Step> changed = new ArrayList<>(this.steps);
 		changed.set(index, new Step(this.steps.get(index).title(), text, state));
-		return new ScenarioProgress(this.started, this.running, List.copyOf(changed));
+		return new ScenarioProgress(this.running, List.copyOf(changed));
 	}
 
 	/**
-	 * Return a copy in which the current step has failed and the scenario has stopped.
+	 * Return a copy in which the first unfinished step has failed and the scenario has
+	 * stopped.
 	 */
 	ScenarioProgress fail(String text) {
-		ScenarioProgress progress = this;
-		for (int i = 0; i < this.steps.size(); i++) {
-			if (this.steps.get(i).state() == StepState.RUNNING) {
-				progress = progress.withStep(i, text, StepState.FAILED);
-			}
-		}
-		return progress.finish();
+		int current = (int) this.steps.stream().takeWhile((step) -> step.state() == StepState.DONE).count();
+		return withStep(Math.min(current, this.steps.size() - 1), text, StepState.FAILED).finish();
 	}
 
 	ScenarioProgress finish() {
-		return new ScenarioProgress(this.started, false, this.steps);
+		return new ScenarioProgress(false, this.steps);
 	}
 
 	/**

@@ -67,6 +67,9 @@ final class Browser implements AutoCloseable {
 				"--no-first-run", "--no-default-browser-check", "--disable-background-networking",
 				"--disable-component-update", "--disable-sync", "--disable-dev-shm-usage", "--disable-extensions",
 				"--hide-scrollbars", "--force-color-profile=srgb", "about:blank"));
+		// A test with two pages needs both. On a busy machine, the hidden one would
+		// starve.
+		command.addAll(1, List.of("--disable-renderer-backgrounding", "--disable-background-timer-throttling"));
 		if (Chromium.isRoot()) {
 			command.add(1, "--no-sandbox");
 		}

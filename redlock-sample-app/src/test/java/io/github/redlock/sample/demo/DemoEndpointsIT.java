@@ -157,7 +157,7 @@ class DemoEndpointsIT {
 			assertThat(post(instance, "sales").statusCode()).isEqualTo(404);
 			assertThat(post(instance, "fencing").statusCode()).isEqualTo(404);
 			assertThat(post(instance, "locks").statusCode()).isEqualTo(404);
-			assertThat(instance.getBeanNamesForType(DemoStatePublisher.class)).isEmpty();
+			assertThat(instance.getBeanNamesForType(DemoState.class)).isEmpty();
 			HttpRequest shows = HttpRequest.newBuilder(URI.create(ShopInstances.address(instance) + "shows")).build();
 			assertThat(this.http.send(shows, HttpResponse.BodyHandlers.ofString()).statusCode()).isEqualTo(200);
 		}
@@ -175,7 +175,7 @@ class DemoEndpointsIT {
 		third.close();
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
 		await().atMost(Duration.ofSeconds(10))
-			.until(() -> shops.first().getBean(DemoRepository.class).findInstanceIds().size() == 2);
+			.until(() -> shops.first().getBean(DemoRepository.class).findInstances().size() == 2);
 	}
 
 }

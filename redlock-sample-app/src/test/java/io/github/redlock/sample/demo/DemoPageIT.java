@@ -5,22 +5,16 @@
 
 package io.github.redlock.sample.demo;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.IntStream;
 
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.sample.ShowRepository;
-import io.github.redlock.sample.embedded.RedisProcess;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import redis.clients.jedis.Jedis;
@@ -35,112 +29,13 @@ import static org.awaitility.Awaitility.await;
  * Browser tests for the demo page with two running instances. Run with
  * {@code -Dscreenshots=true} to update the screenshots in the documentation.
  */
-@Tag("long")
-class DemoPageIT {
+class DemoPageIT extends AbstractBrowserIT {
 
 	private static final int PHONE = 390;
 
 	private static final int TABLET = 820;
 
-	private static final int DESKTOP = 1280;
-
-	private static final int HEIGHT = 900;
-
-	private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-	private static ShopInstances shops;
-
-	private static TransactionGate gate;
-
-	private static Browser browser;
-
-	private final List<Browser.Page> pages = new ArrayList<>();
-
-	private Browser.Page page;
-
-	@BeforeAll
-	static void start() throws IOException, InterruptedException {
-		Optional<Path> executable = Chromium.executable();
-		if (executable.isEmpty()) {
-			String text = "The browser tests need a browser. Install Chromium or Chrome, or set -Dbrowser=/path/to/browser";
-			assertThat(System.getenv("REQUIRE_TEST_PROGRAMS")).as(text).isNull();
-			System.err.println(text);
-			Assumptions.abort(text);
-		}
-		shops = new ShopInstances();
-		gate = new TransactionGate(shops.first(), shops.second());
-		browser = new Browser(executable.get());
-	}
-
-	@AfterAll
-	static void stop() {
-		if (browser != null) {
-			browser.close();
-		}
-		if (shops != null) {
-			shops.close();
-		}
-	}
-
-	@BeforeEach
-	void openPage() {
-		shops.restoreServers();
-		this.page = open(ShopInstances.address(shops.first()));
-		waitFor(this.page, "document.querySelectorAll('.badge.good').length === 3");
-		waitFor(this.page, "document.querySelectorAll('#instances li').length === 2");
-		waitFor(this.page, isEnabled("#sale-locked") + " && " + isEnabled("#fencing-start"));
-	}
-
-	private Browser.Page open(String address) {
-		Browser.Page opened = browser.open(address);
-		this.pages.add(opened);
-		opened.setViewport(DESKTOP, HEIGHT, false);
-		waitFor(opened, "document.readyState === 'complete' && document.body.classList.contains('live')");
-		return opened;
-	}
-
-	@AfterEach
-	void openGate() {
-		gate.open();
-	}
-
-	@AfterEach
-	void assertNoErrorsOrExternalRequests() {
-		for (Browser.Page opened : this.pages) {
-			assertThat(opened.errors()).isEmpty();
-			assertThat(opened.requests()).allMatch((url) -> url.startsWith("http://localhost:")
-					|| url.startsWith("data:") || url.equals("about:blank"));
-			opened.close();
-		}
-	}
-
-	private static void waitFor(Browser.Page page, String expression) {
-		await(expression).atMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).until(() -> page.isTrue(expression));
-	}
-
-	private static String isEnabled(String selector) {
-		return "document.querySelector(\"" + selector + "\").getAttribute('aria-disabled') !== 'true'";
-	}
-
-	private static String containsText(String selector, String text) {
-		return "document.querySelector(\"" + selector + "\").textContent.includes(\"" + text + "\")";
-	}
-
-	private static RedisProcess server(int index) {
-		return shops.servers().get(index);
-	}
-
-	private static String node(int index) {
-		return "#nodes > li[data-key='" + server(index).name() + "']";
-	}
-
-	private static String button(int index, String action) {
-		return node(index) + " button[data-action='" + action + "']";
-	}
-
-	private String statistic(String name, int column) {
-		return this.page.text("#statistics tr[data-key='" + name + "'] td:nth-of-type(" + column + ")");
-	}
+	private static final LockOptions HOLD = LockOptions.builder().ttl(TIMEOUT).waitTime(TIMEOUT).build();
 
 	@Test
 	void explainsInMemoryLocksOnlyIfInstanceUsesThem() {
@@ -156,11 +51,7 @@ class DemoPageIT {
 
 	@Test
 	void saleWithLockDoesNotOversellWhenNodeFails() {
-		gate.closeAfter(20, SaleScenario.SHOW);
-		this.page.click("#sale-locked");
-		waitFor(this.page, containsText("#result", "Selling with the lock"));
-		waitFor(this.page,
-				"parseInt(document.querySelector(\"#statistics tr[data-key='Tickets sold'] td\").textContent) > 5");
+		startGatedSale();
 		this.page.click(button(1, "kill"));
 		waitFor(this.page, "document.querySelector(\"" + node(1) + "\").classList.contains('bad')");
 		assertThat(this.page.text(node(1) + " .badge")).contains("Down");
@@ -174,51 +65,98 @@ class DemoPageIT {
 		assertThat(Double.parseDouble(statistic("Tickets per second", 1))).isPositive();
 		waitFor(this.page, containsText("#log", "paused on purpose until its lock had expired"));
 		assertThat(this.page.text("#log")).doesNotContain("Lost show:gala");
-		assertThat(shops.second().getBean(ShowRepository.class).find(SaleScenario.SHOW).isConsistent()).isTrue();
+		assertThat(this.page.text("#result.good")).isNotEmpty();
 		assertThat(this.page.evaluate("document.getElementById('chart').getAttribute('aria-label')").asString())
 			.contains("With the lock: 100 tickets for 100 seats");
 	}
 
 	@Test
-	void saleEndsWithWarningWhenQuorumIsLost() {
-		gate.closeAfter(20, SaleScenario.SHOW);
-		this.page.click("#sale-locked");
-		waitFor(this.page, containsText("#result", "Selling with the lock"));
-		server(0).kill();
-		server(1).kill();
+	void logShowsKillsLostQuorumAndResultOfSale() {
+		startGatedSale();
+		this.page.click(button(0, "kill"));
+		this.page.click(button(1, "kill"));
+		waitFor(this.page, containsText("#quorum", "quorum lost"));
 		gate.open();
 		// The buyers' own wait time would end the sale after a minute.
 		await().atMost(TIMEOUT.dividedBy(2))
-			.until(() -> this.page.isTrue(containsText("#result", "purchases failed for lack of a quorum.")));
-		assertThat(this.page.text("#result.warning")).contains("Nothing was oversold");
+			.until(() -> this.page.isTrue(containsText("#result", "for lack of a quorum")));
+		assertThat(this.page.text("#result.warning")).contains("no overselling");
+		waitFor(this.page, containsText("#log", "for lack of a quorum"));
+		List<String> rows = this.page
+			.evaluate("[...document.querySelectorAll('#log .text')].map((each) => each.textContent)")
+			.valueStream()
+			.map(JsonNode::asString)
+			.takeWhile((row) -> !row.startsWith("Started a sale"))
+			.toList();
+		assertThat(rows).hasSizeLessThan(30)
+			.contains("Killed node " + server(0).name(), "Killed node " + server(1).name(), this.page.text("#result"))
+			.anyMatch((row) -> row.startsWith("Quorum lost"));
 	}
 
 	@Test
-	void saleWithoutLockOversells() {
-		this.page.click("#sale-unlocked");
-		// The result of the previous test can also contain the word "oversold".
-		waitFor(this.page, containsText("#result", "Without the lock: "));
-		assertThat(this.page.text("#result")).endsWith(" oversold.");
+	void logIgnoresReportJob() {
+		Redlock redlock = shops.first().getBean(Redlock.class);
+		redlock.acquire("sales-report", HOLD).release();
+		// Events arrive in order, so this loss is logged after any event of the job.
+		LockHandle marker = redlock.acquire("marker", HOLD);
+		redlock.forceRelease("marker");
+		marker.release();
+		waitFor(this.page, containsText("#log", "Lost marker"));
+		assertThat(this.page.text("#log")).doesNotContain("sales-report");
+	}
+
+	@Test
+	void onlySaleWithoutLockStartsWithoutQuorum() {
+		this.expectedErrors.add("status of 409");
+		runSaleWithLock();
+		server(0).kill();
+		server(1).kill();
+		waitFor(this.page, containsText("#quorum", "quorum lost"));
+		click(this.page, "#sale-locked");
+		waitFor(this.page, containsText("#result", "did not start"));
+		assertThat(this.page.text("#result.bad")).contains("quorum");
+		assertThat(statistic("Tickets sold", 1)).isEqualTo("–");
+		runSaleWithoutLock();
 		assertThat(Integer.parseInt(statistic("Oversold", 2))).isPositive();
 		assertThat(this.page.isTrue("document.querySelector('.line.unlocked')")).isTrue();
 	}
 
 	@Test
-	void ignoresStateInWhichNoInstanceHasReported() {
-		this.page.evaluate("""
-				window.EventSource = class extends EventTarget { constructor() { super(); window.stream = this; } };
-				import('./demo.js?again').then(() => {
-					stream.dispatchEvent(new MessageEvent('state', { data: '{"instances": []}' }));
-					window.dispatched = true;
-				});
-				true""");
-		waitFor(this.page, "window.dispatched === true");
-		assertThat(this.page.errors()).isEmpty();
+	void doubleClickSendsOneRequest() {
+		this.page.evaluate("for (const i of [1, 2]) { document.getElementById('sale-unlocked').click(); }");
+		waitFor(this.page, containsText("#toast", "Started a sale"));
+		waitFor(this.page, containsText("#result", " oversold.") + " && " + isEnabled("#sale-unlocked"));
+		assertThat(this.page.requests()).filteredOn((url) -> url.endsWith("/demo/sales")).hasSize(1);
+	}
+
+	@Test
+	void saysThatListOfLocksIsIncompleteAndShowsNamesAsText() {
+		assertThat(this.page.text("#locks-more")).isEmpty();
+		Redlock redlock = shops.first().getBean(Redlock.class);
+		List<LockHandle> locks = IntStream.range(0, 13).mapToObj((i) -> redlock.acquire("<b>" + i, HOLD)).toList();
+		try {
+			waitFor(this.page, containsText("#locks-more", "Only the first 12 locks"));
+			assertThat(this.page.text("#locks h3")).isEqualTo("<b>0");
+		}
+		finally {
+			locks.forEach(LockHandle::release);
+		}
+		waitFor(this.page, "document.querySelector('#locks-more').textContent === ''");
+	}
+
+	@Test
+	void fencingScenarioWaitsForHeldLock() {
+		try (LockHandle lock = shops.second().getBean(Redlock.class).acquire("show:premiere", HOLD)) {
+			this.page.click("#fencing-start");
+			waitFor(this.page, containsText("#steps li:first-child",
+					lock.resources().get(0) + " is held by " + ShopInstances.SECOND_NAME));
+		}
+		waitFor(this.page, "document.querySelector('#steps li:last-child').className === 'rejected'");
 	}
 
 	@Test
 	void fencingScenarioRejectsStaleWrite() {
-		gate.closeAfter(1, FencingScenario.SHOW);
+		gate.closeAfter(0, FencingScenario.SHOW);
 		this.page.click("#fencing-start");
 		waitFor(this.page, "document.querySelector('#steps li[aria-current]')");
 		gate.open();
@@ -240,7 +178,7 @@ class DemoPageIT {
 			.as("badge color")
 			.isEqualTo(
 					this.page.evaluate("getComputedStyle(document.querySelector(\"" + node(0) + " .error\")).color"));
-		this.page.click(button(0, "resume"));
+		click(this.page, button(0, "resume"));
 		waitFor(this.page, containsText(node(0) + " .badge", "Up"));
 		waitFor(this.page, containsText("#log", "is available again"));
 	}
@@ -256,7 +194,7 @@ class DemoPageIT {
 		waitFor(this.page, containsText(node(2) + " .badge", "Up"));
 		try (Jedis jedis = new Jedis("127.0.0.1", server(2).port())) {
 			jedis.set("key", "value");
-			this.page.click(button(2, "restart"));
+			click(this.page, button(2, "restart"));
 			waitFor(this.page,
 					"[...document.querySelectorAll('#log li')].filter((line) => line.textContent.includes('Restarted node "
 							+ server(2).name() + "')).length >= 2");
@@ -282,11 +220,8 @@ class DemoPageIT {
 		waitFor(this.page, "!document.getElementById('locks-error').hidden && "
 				+ containsText("#locks", "1 waiting on this instance"));
 		this.page.click("#fencing-start");
-		waitFor(this.page, containsText("#toast", "Failed to acquire the lock"));
-		// The browser logs each failed request as a console error, so errors with HTTP
-		// status 503 are expected here.
-		assertThat(this.page.errors()).allMatch((each) -> each.contains("503"));
-		this.page.errors().clear();
+		this.expectedErrors.add("status of 409");
+		waitFor(this.page, containsText("#steps li:first-child", "did not start"));
 		this.page.click(button(0, "restart"));
 		this.page.click(button(1, "restart"));
 		waitFor(this.page, containsText("#quorum", "3 of 3 nodes available"));
@@ -341,7 +276,7 @@ class DemoPageIT {
 
 	@Test
 	void supportsKeyboardNavigation() {
-		gate.closeAfter(1, FencingScenario.SHOW);
+		gate.closeAfter(0, FencingScenario.SHOW);
 		List<String> order = new ArrayList<>();
 		for (int i = 0; i < 40 && !order.contains("log"); i++) {
 			this.page.tab();
@@ -369,8 +304,7 @@ class DemoPageIT {
 				+ " document.getElementById('hold-resource').value = 'a b'");
 		this.page.click("#hold-start");
 		waitFor(this.page, containsText("#toast", "but was 'a b'"));
-		assertThat(this.page.errors()).allMatch((each) -> each.contains("400"));
-		this.page.errors().clear();
+		this.expectedErrors.add("status of 400");
 	}
 
 	@Test
@@ -439,6 +373,10 @@ class DemoPageIT {
 	@Test
 	@EnabledIfSystemProperty(named = "screenshots", matches = "true")
 	void updateDocumentationScreenshots() {
+		// Warm up the JVM, so that class loading does not distort the figures.
+		runSaleWithoutLock();
+		runSaleWithLock();
+		runSaleWithoutLock();
 		populatePage();
 		for (boolean dark : new boolean[] { false, true }) {
 			this.page.setViewport(DESKTOP, HEIGHT, dark);
@@ -456,15 +394,10 @@ class DemoPageIT {
 	 */
 	private void populatePage() {
 		if (!this.page.isTrue("document.querySelector('.line.unlocked')")) {
-			this.page.click("#sale-unlocked");
-			waitFor(this.page, isEnabled("#sale-unlocked") + " && document.querySelector('.line.unlocked')");
+			runSaleWithoutLock();
 		}
 		if (!this.page.isTrue("document.querySelector('.line.locked') && document.querySelector('#result.good')")) {
-			gate.closeAfter(20, SaleScenario.SHOW);
-			this.page.click("#sale-locked");
-			waitFor(this.page, containsText("#result", "Selling with the lock"));
-			gate.open();
-			waitFor(this.page, containsText("#result", "no overselling"));
+			runSaleWithLock();
 		}
 		if (!this.page.isTrue("document.querySelector('#steps li.rejected')")) {
 			this.page.click("#fencing-start");

@@ -15,6 +15,8 @@ import io.github.redlock.sample.embedded.RedisServers;
 
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
  * Test fixture that runs one instance with the embedded servers and a second instance
@@ -40,15 +42,46 @@ final class ShopInstances implements AutoCloseable {
 
 	private final ShopPorts ports;
 
-	private final ConfigurableApplicationContext first;
+	private final TransactionGate gate = new TransactionGate();
 
-	private final ConfigurableApplicationContext second;
+	private ConfigurableApplicationContext first;
+
+	private ConfigurableApplicationContext second;
+
+	private String firstPort = SCREENSHOTS ? "8080" : "0";
 
 	ShopInstances() throws IOException {
 		this.ports = SCREENSHOTS ? new ShopPorts(List.of(7101, 7102, 7103), 7100) : ShopPorts.free(NODES);
-		this.first = new SpringApplicationBuilder(TicketShopApplication.class)
-			.run(this.ports.firstInstanceArguments("--server.port=" + (SCREENSHOTS ? 8080 : 0), HOST_NAME));
-		this.second = startInstance("join");
+		startMissingInstances();
+	}
+
+	/**
+	 * Start the instances that are not running. The first instance keeps its port, so
+	 * that an open page can reconnect.
+	 */
+	void startMissingInstances() {
+		if (this.first == null || !this.first.isActive()) {
+			this.first = new SpringApplicationBuilder(TicketShopApplication.class)
+				.run(this.ports.firstInstanceArguments("--server.port=" + this.firstPort, HOST_NAME));
+			this.firstPort = port(this.first);
+			this.gate.install(this.first);
+		}
+		if (this.second == null || !this.second.isActive()) {
+			this.second = startInstance("join");
+			this.gate.install(this.second);
+		}
+	}
+
+	/**
+	 * Stop the first instance and discard its database, as the end of its process would.
+	 */
+	void stopFirst() {
+		this.first.close();
+		new JdbcTemplate(new DriverManagerDataSource("jdbc:h2:mem:shop", "sa", "")).execute("SHUTDOWN");
+	}
+
+	TransactionGate gate() {
+		return this.gate;
 	}
 
 	/**

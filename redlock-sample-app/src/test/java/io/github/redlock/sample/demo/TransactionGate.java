@@ -25,17 +25,18 @@ final class TransactionGate implements TransactionExecutionListener {
 
 	private int remaining;
 
-	TransactionGate(ApplicationContext... instances) {
-		for (ApplicationContext instance : instances) {
-			ConfigurableTransactionManager manager = instance.getBean(ConfigurableTransactionManager.class);
-			// Use a copy, because running transactions iterate over the listeners.
-			List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-			listeners.add(this);
-			manager.setTransactionExecutionListeners(listeners);
-		}
+	void install(ApplicationContext instance) {
+		ConfigurableTransactionManager manager = instance.getBean(ConfigurableTransactionManager.class);
+		// Use a copy, because running transactions iterate over the listeners.
+		List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+		listeners.add(this);
+		manager.setTransactionExecutionListeners(listeners);
 	}
 
-	/** Let a number of transactions for a show begin, and block the later ones. */
+	/**
+	 * Let a number of transactions begin for the shows with a name prefix, and block the
+	 * later ones.
+	 */
 	synchronized void closeAfter(int transactions, String show) {
 		this.resource = "show:" + show;
 		this.remaining = transactions;
@@ -60,7 +61,7 @@ final class TransactionGate implements TransactionExecutionListener {
 
 	private boolean holdsResource() {
 		return this.resource != null
-				&& CurrentLock.find().filter((lock) -> lock.resources().contains(this.resource)).isPresent();
+				&& CurrentLock.find().filter((lock) -> lock.resources().get(0).startsWith(this.resource)).isPresent();
 	}
 
 }

@@ -1,0 +1,107 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.sample.demo;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Browser tests in which an instance joins, stops or restarts.
+ */
+class DemoInstancesIT extends AbstractBrowserIT {
+
+	private static final String FIGURES = "[document.querySelector('#result').outerHTML,"
+			+ " document.querySelector('#statistics').textContent,"
+			+ " ...[...document.querySelectorAll('#chart polyline')].map((line) => line.outerHTML)].join()";
+
+	@Test
+	void joiningInstanceShowsFiguresOfEarlierSales() {
+		shops.second().close();
+		waitForInstances(this.page, 1);
+		runSaleWithLock();
+		runSaleWithoutLock();
+		shops.startMissingInstances();
+		assertSameFigures(open(ShopInstances.address(shops.second())));
+	}
+
+	@Test
+	void instancesShareSale() {
+		runSaleWithLock();
+		// An even split gives 50 each. The margin is for a slow machine.
+		assertThat(Integer.parseInt(statistic("Sold by port " + ShopInstances.port(shops.first()), 1))).isBetween(10,
+				90);
+	}
+
+	@Test
+	void bothPagesShowCurrentSaleAfterFirstInstanceRestarts() {
+		Browser.Page other = open(ShopInstances.address(shops.second()));
+		runSaleWithLock();
+		restartFirstInstance(other);
+		runSaleWithLock();
+		assertSameFigures(other);
+		assertThat(other.text("#result.good")).contains("100 of 100");
+		restartFirstInstance(other);
+		runSaleWithoutLock();
+		assertSameFigures(other);
+		assertThat(other.text("#result.bad")).endsWith(" oversold.");
+	}
+
+	@Test
+	void nextSaleIsCompleteAfterFirstInstanceRestartsDuringSale() {
+		Browser.Page other = open(ShopInstances.address(shops.second()));
+		startGatedSale();
+		restartFirstInstance(other);
+		runSaleWithLock();
+		assertSameFigures(other);
+		assertThat(statistic("Sold-out responses", 1)).isEqualTo("98");
+	}
+
+	@Test
+	void reportsBuyersOfStoppedInstanceAsNotServed() {
+		startGatedSale();
+		shops.second().close();
+		gate.open();
+		waitFor(this.page, containsText("#result", "not served because their instance stopped"));
+		// Up to 20 buyers passed the gate, and one more may have paused.
+		assertThat(Integer.parseInt(statistic("Buyers not served", 1))).isBetween(79, 100);
+		assertThat(this.page.text("#result.warning")).endsWith(statistic("Buyers not served", 1) + ".");
+	}
+
+	@Test
+	void saleAndFencingScenarioEndIfInstanceThatStartedThemStops() {
+		this.expectedErrors.add("/demo/stream");
+		Browser.Page other = open(ShopInstances.address(shops.second()));
+		gate.closeAfter(0, "");
+		click(other, "#sale-locked");
+		click(other, "#fencing-start");
+		waitFor(this.page, containsText("#result", "Selling") + " && document.querySelector('#steps li.running')");
+		shops.second().close();
+		gate.open();
+		waitFor(this.page, containsText("#result", "not served") + " && " + isEnabled("#sale-locked"));
+		waitFor(this.page, containsText("#steps", "The instance that ran the scenario has stopped."));
+	}
+
+	private void restartFirstInstance(Browser.Page other) {
+		this.expectedErrors.add("/demo/stream");
+		shops.stopFirst();
+		gate.open();
+		waitFor(this.page, containsText("#quorum", "Disconnected"));
+		assertThat(this.page.isTrue("document.querySelector('.good')")).as("green on a disconnected page").isFalse();
+		waitFor(other, containsText("#notice", "is unavailable") + " && " + containsText("#result", "unknown"));
+		shops.startMissingInstances();
+		waitForInstances(this.page, 2);
+		waitFor(other, containsText("#result", "No sale has been run yet.")
+				+ " && document.querySelectorAll('.badge.good').length === 3");
+	}
+
+	private void assertSameFigures(Browser.Page other) {
+		await().atMost(TIMEOUT)
+			.untilAsserted(() -> assertThat(other.evaluate(FIGURES)).isEqualTo(this.page.evaluate(FIGURES)));
+	}
+
+}

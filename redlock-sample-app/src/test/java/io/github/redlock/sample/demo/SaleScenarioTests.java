@@ -1,0 +1,204 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.sample.demo;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+import javax.sql.DataSource;
+
+import io.github.redlock.Redlock;
+import io.github.redlock.RedlockStatus;
+import io.github.redlock.sample.ShowRepository;
+import io.github.redlock.sample.demo.EventLog.Event;
+import io.github.redlock.sample.demo.EventLog.Level;
+import io.github.redlock.sample.demo.Sale.Outcome;
+import io.github.redlock.sample.demo.SaleView.Result;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
+
+/**
+ * Tests the stored state of a sale with two instances. The tests act as the buyers.
+ */
+class SaleScenarioTests {
+
+	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+
+	private final RedlockStatus status = mock();
+
+	private final EventLog log = new EventLog();
+
+	private SaleRepository sales;
+
+	private DemoRepository repository;
+
+	private SaleScenario scenario;
+
+	@BeforeEach
+	void start() {
+		TestPropertyValues.of("sample.demo.enabled=true").applyTo(this.context);
+		this.context.register(Database.class);
+		this.context.refresh();
+		this.sales = this.context.getBean(SaleRepository.class);
+		this.repository = this.context.getBean(DemoRepository.class);
+		Redlock redlock = mock();
+		given(redlock.status()).willReturn(this.status);
+		given(this.status.quorum()).willReturn(2);
+		given(this.status.availableNodes()).willReturn(2);
+		this.scenario = new SaleScenario(redlock, this.sales, this.repository, mock(), this.log);
+		for (String id : List.of("a", "b")) {
+			this.repository.saveInstance(new InstanceView(id, id, 0, false, false, 2, List.of(), Map.of()));
+		}
+	}
+
+	@AfterEach
+	void stop() {
+		this.context.close();
+	}
+
+	private SaleView current() {
+		return this.sales.findViews().get(0);
+	}
+
+	private Sale start(boolean locked, int buyers) {
+		this.scenario.start(locked, buyers);
+		return current().sale();
+	}
+
+	private void addTicket(Sale sale, int buyer, int available) {
+		ShowRepository shows = this.context.getBean(ShowRepository.class);
+		shows.setAvailable(sale.showName(), available);
+		shows.addTicket(sale.showName(), buyer, "buyer");
+	}
+
+	/** Run a sale in which each buyer gets a ticket, and return its result. */
+	private Result sell(boolean locked, int buyers, int available) {
+		Sale sale = start(locked, buyers);
+		for (int buyer = 1; buyer <= buyers; buyer++) {
+			addTicket(sale, buyer, available);
+			this.sales.setOutcome(sale, buyer, Outcome.SOLD);
+		}
+		this.scenario.advance("a");
+		return current().result();
+	}
+
+	@Test
+	void assignsBuyersInTurnAndOnlyOnce() {
+		Sale sale = start(true, 5);
+		assertThat(this.sales.claimBuyers(sale, "a")).containsExactly(1, 3, 5);
+		assertThat(this.sales.claimBuyers(sale, "b")).containsExactly(2, 4);
+		assertThat(this.sales.claimBuyers(sale, "a")).isEmpty();
+	}
+
+	@Test
+	void saleIsSuccessOnlyIfInventoryIsConsistent() {
+		assertThat(sell(true, 2, 98))
+			.isEqualTo(new Result(Level.SUCCESS, "Sale with the lock: 2 of 100 seats sold with no overselling."));
+		assertThat(sell(false, 2, 99)).isEqualTo(new Result(Level.ERROR,
+				"Sale without the lock: 2 of 100 seats sold, but 99 are still recorded as available."));
+		assertThat(sell(false, 101, 0))
+			.isEqualTo(new Result(Level.ERROR, "Sale without the lock: 101 tickets sold for 100 seats, 1 oversold."));
+		assertThat(this.sales.findViews()).extracting((view) -> view.show().sold()).containsExactly(101, 2);
+	}
+
+	@Test
+	void finishedSaleKeepsItsFiguresAndIsLoggedOnce() {
+		Result result = sell(true, 2, 98);
+		SaleView before = current();
+		assertThat(this.sales.finishIfComplete(before.sale())).isFalse();
+		this.scenario.advance("b");
+		assertThat(current()).isEqualTo(before);
+		assertThat(before.soldByInstance()).isEqualTo(Map.of("a", 1, "b", 1));
+		this.log.flush(this.repository, "a");
+		assertThat(this.repository.findEvents()).extracting(Event::text).containsOnlyOnce(result.text());
+	}
+
+	@Test
+	void reportsBuyersWithoutTicketAsNotServedIfTheirInstanceStops() {
+		Sale sale = start(true, 4);
+		this.sales.setOutcome(sale, 1, Outcome.REJECTED);
+		this.sales.setOutcome(sale, 3, Outcome.NO_QUORUM);
+		addTicket(sale, 2, 99);
+		this.scenario.advance("a");
+		assertThat(current().sale().running()).isTrue();
+		this.repository.deleteInstance("b");
+		this.scenario.advance("a");
+		assertThat(current().result().level()).isEqualTo(Level.WARNING);
+		assertThat(current().result().text()).contains("their instance stopped: 1.", "lack of a quorum: 1.");
+	}
+
+	@Test
+	void saleEndsIfBuyerNeverStoresItsOutcome() {
+		this.sales.add(new Sale("gala-1", true, Instant.now().minusSeconds(121), null, true), 1,
+				this.repository.findInstances());
+		this.scenario.advance("a");
+		assertThat(current().result().text()).endsWith("failed with an error: 1.");
+	}
+
+	@Test
+	void onlySaleWithoutLockStartsWithoutQuorum() {
+		sell(true, 1, 99);
+		given(this.status.availableNodes()).willReturn(1);
+		assertThatExceptionOfType(DemoConflictException.class).isThrownBy(() -> start(true, 1));
+		assertThat(current().result().level()).isEqualTo(Level.ERROR);
+		assertThat(current().result().text()).contains("did not start", "quorum");
+		this.scenario.advance("a");
+		assertThat(start(false, 1).refusal()).isNull();
+	}
+
+	@Test
+	void rejectedSecondSaleLeavesStoredSalesAlone() {
+		sell(false, 1, 99);
+		start(true, 1);
+		assertThatExceptionOfType(DemoConflictException.class).isThrownBy(() -> start(false, 1))
+			.withMessageContaining("already running");
+		assertThat(this.sales.findViews()).extracting((view) -> view.show().sold()).containsExactly(0, 1);
+	}
+
+	/** Has no {@code @Configuration}, so that the application's scan ignores it. */
+	@EnableTransactionManagement
+	@Import({ SaleRepository.class, DemoRepository.class, ShowRepository.class })
+	static class Database {
+
+		@Bean
+		EmbeddedDatabase dataSource() {
+			return new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2)
+				.generateUniqueName(true)
+				.addScripts("schema.sql", "demo.sql")
+				.build();
+		}
+
+		@Bean
+		JdbcClient jdbcClient(DataSource dataSource) {
+			return JdbcClient.create(dataSource);
+		}
+
+		@Bean
+		JdbcTransactionManager transactionManager(DataSource dataSource) {
+			return new JdbcTransactionManager(dataSource);
+		}
+
+	}
+
+}
