@@ -7,6 +7,7 @@ spring:
   datasource:
     url: jdbc:h2:tcp://localhost:7100/mem:shop
     username: sa
+    hikari.exception-override-class-name: io.github.redlock.sample.embedded.BrokenConnectionEviction
   sql:
     init:
       mode: never

@@ -56,7 +56,9 @@ class DemoInstancesIT extends AbstractBrowserIT {
 		Browser.Page other = open(ShopInstances.address(shops.second()));
 		startGatedSale();
 		restartFirstInstance(other);
-		runSaleWithLock();
+		// Buyers of the old sale can still be running, and would use up the gate.
+		click(this.page, "#sale-locked");
+		waitFor(this.page, containsText("#result", "100 of 100 seats sold with no overselling."));
 		assertSameFigures(other);
 		assertThat(statistic("Sold-out responses", 1)).isEqualTo("98");
 	}
