@@ -130,7 +130,7 @@ final class ShopInstances implements AutoCloseable {
 	@Override
 	public void close() {
 		this.second.close();
-		this.first.close();
+		stopFirst();
 	}
 
 }
