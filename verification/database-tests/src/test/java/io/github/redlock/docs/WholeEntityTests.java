@@ -32,7 +32,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Runs the example of the limits page in which a rename writes the whole entity. */
+/** Runs the transaction guide's example in which a rename writes the whole entity. */
 @SpringBootTest(properties = "redlock.locks.product.wait-time=0")
 @AutoConfigureRedlock
 class WholeEntityTests {
