@@ -46,7 +46,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Runs the wrong and the right code of the common cases on the limits page. */
+/**
+ * Runs the wrong and the right code for common cases of the limits page. The transaction
+ * guide shows some of this code.
+ */
 @SpringJUnitConfig
 @AutoConfigureRedlock
 @TestPropertySource(properties = "redlock.locks.account.wait-time=0")
