@@ -61,7 +61,8 @@ final class TaskDecorators {
 		catch (RuntimeException | Error ex) {
 			if (this.warned.compareAndSet(false, true)) {
 				logger.warn("A TaskDecorator failed, so a locked method that returns a future runs without its context."
-						+ " Further failures are not logged: {}", MessageValues.describe(ex));
+						+ " If it fails because there is no context to copy, such as a current request, let it return its task"
+						+ " unchanged in that case. Further failures are not logged: {}", MessageValues.describe(ex));
 			}
 			return otherwise;
 		}

@@ -76,8 +76,9 @@ public final class QuorumRetry {
 			throw failure;
 		}
 		if (firstFailure) {
-			logger.warn("The scheduled task {} is waiting for a quorum of Redis nodes, for at most {}ms. {}",
-					this.method, Duration.ofNanos(left).toMillis(), failure.getMessage());
+			logger.warn("The scheduled task {} is waiting for a quorum of Redis nodes, for at most {}ms."
+					+ " If a NoQuorumException follows, this instance has given up on the run. If none follows, the task has"
+					+ " run on one instance or was skipped. {}", this.method, Duration.ofNanos(left).toMillis(), failure.getMessage());
 		}
 		try {
 			time.sleep(pause);
