@@ -37,6 +37,11 @@ import org.springframework.core.annotation.AliasFor;
  * The calls of such a method reserve the time of the cron task, like those of a task
  * without a lock, if they are made on the scheduler's thread.
  * <p>
+ * Like any manual call, the call of another job is also skipped if its
+ * {@link #holdAtLeast()} time has not elapsed. If several jobs, or the calls for several
+ * tenants, call the same job, each of these calls runs it. A job that must wait for
+ * another calls a method that has only a common {@code @DistributedLock}.
+ * <p>
  * This annotation is a composed {@link DistributedLock} that skips the method without
  * waiting if another instance holds the lock. If too few Redis nodes are available, a
  * {@link io.github.redlock.NoQuorumException} is thrown instead. The first
@@ -44,6 +49,12 @@ import org.springframework.core.annotation.AliasFor;
  * method returns a future or a publisher. The retries end 10 seconds after the scheduled
  * time, or after a tenth of the task's interval or {@code redlock.fail-fast-after} if
  * that is shorter. An interrupt also ends them.
+ * <p>
+ * Manual calls and jobs with a fixed rate or delay do not retry. They have no
+ * reservation, so a retry could repeat work that another instance has just finished.
+ * <p>
+ * Do not use this annotation for a job that every instance must run, such as one that
+ * fills a local cache.
  * <p>
  * {@code @ScheduledLock} can be combined with {@code @DistributedLock} on the same
  * method. Its attributes have the same names and formats as those of
@@ -68,6 +79,16 @@ public @interface ScheduledLock {
 	/**
 	 * The keys that distinguish executions of the same task, for example {@code #tenant}.
 	 * The locked resource is {@code name:key}.
+	 * <p>
+	 * Run a loop over keys outside a transaction. A transaction keeps its locks until it
+	 * ends, and later calls in that transaction reuse them. If the loop reached the same
+	 * tenant twice, the second call would therefore run instead of being skipped.
+	 * <p>
+	 * Each reservation takes memory in Redis and on the heap until the next scheduled
+	 * time. For a loop over 100,000 customers, put {@code @ScheduledLock} on the cron job
+	 * as well. One instance then runs the whole loop, whose calls reserve nothing. Also
+	 * set {@code holdAtLeast = "0"} on the method that it calls, so that no lock stays
+	 * behind for each customer.
 	 * @return the keys in the format of {@link DistributedLock#key()}, none by default
 	 */
 	@AliasFor(annotation = DistributedLock.class)
@@ -92,8 +113,26 @@ public @interface ScheduledLock {
 	 * the calling job.</li>
 	 * <li>If the times of a cron task cannot be reserved, for example because it calls
 	 * the method on another thread, use more than any instance can lag behind the
-	 * first.</li>
+	 * first. For example, if the clocks differ by up to one minute and an hourly job can
+	 * wait five minutes for a scheduler thread, the lag is up to six minutes, so
+	 * {@code 10m} is enough.</li>
 	 * </ul>
+	 * <p>
+	 * The library does not apply the 95% by itself, because the hold time also applies to
+	 * manual calls. Unlike a fixed delay, the hold time counts from the start of a run.
+	 * With a delay of five minutes, a run from 12:00 to 12:03 can therefore be followed
+	 * by a run on another instance as early as 12:04:45, instead of at 12:08. With one
+	 * property for both the interval and the hold time, the job would find its own lock
+	 * still held, and skip every second run. The library warns about that at startup.
+	 * <p>
+	 * To retry a failed job, put {@code @Retryable} on a method of another bean, and call
+	 * that method from the job. All attempts then run under one lock. The library logs a
+	 * warning when a job with a hold time first fails, unless it returns a future or a
+	 * reactive type.
+	 * <p>
+	 * If you have set {@code redlock.command-timeout}, the winner of a split vote can
+	 * keep a lock with a hold time for up to nine such timeouts, during which all
+	 * instances skip the job. Keep the interval of a frequent job above that time.
 	 * @return the minimum hold time, none by default
 	 */
 	@AliasFor(annotation = DistributedLock.class)

@@ -43,7 +43,7 @@ import static org.mockito.Mockito.times;
 @SpringJUnitConfig({ AopAutoConfiguration.class, ScheduledTaskGuideTests.Tasks.class,
 		ScheduledTaskGuideTests.Inventory.class, ScheduledTaskGuideTests.IndexJobs.class,
 		ScheduledTaskGuideTests.ConfigurableJob.class, ScheduledTaskGuideTests.CatalogImport.class,
-		ScheduledTaskGuideTests.SearchIndex.class })
+		ScheduledTaskGuideTests.SearchIndex.class, ScheduledTaskGuideTests.Prices.class })
 @AutoConfigureRedlock
 class ScheduledTaskGuideTests {
 
@@ -89,10 +89,7 @@ class ScheduledTaskGuideTests {
 		FutureTask<Void> rebuild = new FutureTask<>(jobs::rebuildIndex, null);
 		willAnswer((call) -> {
 			new Thread(rebuild).start();
-			await().until(() -> redlock.status()
-				.waiting()
-				.stream()
-				.anyMatch((waiter) -> waiter.resources().contains("index")));
+			awaitWaiter(redlock, "index");
 			CompletableFuture.runAsync(jobs::rebuildIndex).join();
 			then(this.work).should(never()).rebuild();
 			return null;
@@ -103,9 +100,54 @@ class ScheduledTaskGuideTests {
 	}
 
 	@Test
-	void jobCallsAnotherJob(@Autowired CatalogImport job) {
-		job.importCatalog();
+	void jobCallsAnotherJob(@Autowired SearchIndex index) {
+		willAnswer((call) -> {
+			index.update();
+			return null;
+		}).given(this.work).create();
+		this.tasks.createReport();
 		then(this.work).should().update();
+	}
+
+	@Test
+	void importWaitsForRunningIndexJob(@Autowired CatalogImport job, @Autowired IndexJobs jobs,
+			@Autowired Redlock redlock) {
+		FutureTask<Void> catalogImport = new FutureTask<>(job::importCatalog, null);
+		willAnswer((call) -> {
+			new Thread(catalogImport).start();
+			awaitWaiter(redlock, "index");
+			then(this.work).should().update();
+			return null;
+		}).willDoNothing().given(this.work).update();
+		jobs.updateIndex();
+		assertThat(catalogImport).succeedsWithin(Duration.ofSeconds(30));
+		then(this.work).should(times(2)).update();
+	}
+
+	@Test
+	void callOfRunningJobIsSkippedDespiteCommonLock(@Autowired IndexJobs jobs) {
+		FutureTask<Void> second = new FutureTask<>(jobs::updateIndex, null);
+		willAnswer((call) -> {
+			new Thread(second).start();
+			assertThat(second).succeedsWithin(Duration.ofSeconds(30));
+			return null;
+		}).willDoNothing().given(this.work).update();
+		jobs.updateIndex();
+		then(this.work).should().update();
+	}
+
+	@Test
+	void localCachesAreLoadedInTurn(@Autowired Prices prices, @Autowired Redlock redlock) {
+		FutureTask<Void> second = new FutureTask<>(prices::load, null);
+		willAnswer((call) -> {
+			new Thread(second).start();
+			awaitWaiter(redlock, "prices");
+			then(this.work).should().load();
+			return null;
+		}).willDoNothing().given(this.work).load();
+		prices.load();
+		assertThat(second).succeedsWithin(Duration.ofSeconds(30));
+		then(this.work).should(times(2)).load();
 	}
 
 	@Test
@@ -140,6 +182,11 @@ class ScheduledTaskGuideTests {
 		locks.fail();
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(this.tasks::createReport);
 		then(this.work).shouldHaveNoInteractions();
+	}
+
+	private static void awaitWaiter(Redlock redlock, String resource) {
+		await().until(
+				() -> redlock.status().waiting().stream().anyMatch((waiter) -> waiter.resources().contains(resource)));
 	}
 
 	interface Work {
@@ -214,6 +261,11 @@ class ScheduledTaskGuideTests {
 			this.index.rebuild();
 		}
 
+		@DistributedLock(name = "index", waitTimeString = "30m")
+		public void updateAfterImport() {
+			this.index.update();
+		}
+
 	}
 
 	static class CatalogImport {
@@ -222,13 +274,13 @@ class ScheduledTaskGuideTests {
 		private Work catalog;
 
 		@Autowired
-		private SearchIndex searchIndex;
+		private IndexJobs indexJobs;
 
 		@Scheduled(cron = "0 0 3 * * *", zone = "UTC")
 		@ScheduledLock(name = "catalog-import")
 		public void importCatalog() {
 			this.catalog.load();
-			this.searchIndex.update(); // Another bean, with @Scheduled and @ScheduledLock
+			this.indexJobs.updateAfterImport();
 		}
 
 	}
@@ -242,6 +294,18 @@ class ScheduledTaskGuideTests {
 		@ScheduledLock(name = "search-index")
 		public void update() {
 			this.work.update();
+		}
+
+	}
+
+	static class Prices {
+
+		@Autowired
+		private Work work;
+
+		@DistributedLock(name = "prices", waitTimeString = "5m")
+		public void load() {
+			this.work.load();
 		}
 
 	}
