@@ -24,6 +24,11 @@ import java.util.concurrent.locks.ReadWriteLock;
  * Readers that arrive after a waiting writer wait behind it, so that they cannot keep it
  * out forever. Instances are thread-safe.
  * <p>
+ * If an instance crashes while its readers have been waiting for more than a second,
+ * their places in the queue remain for up to 3.6 seconds, or longer if it had more than
+ * 200 polling callers or a longer {@code retry.delay}. A writer can be delayed during
+ * that time.
+ * <p>
  * Applications do not implement this interface, and a minor release can add methods to
  * it.
  *
