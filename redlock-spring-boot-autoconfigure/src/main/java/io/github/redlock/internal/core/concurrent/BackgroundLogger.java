@@ -27,6 +27,10 @@ import org.slf4j.helpers.MessageFormatter;
  */
 public final class BackgroundLogger extends LegacyAbstractLogger {
 
+	/** The end of a message about an error that the library does not expect. */
+	public static final String REPORT_BUG = ". Report a bug with the stack trace, unless the JVM has run out of memory"
+			+ " or threads";
+
 	private static final long serialVersionUID = 1L;
 
 	private static final int CAPACITY = 10_000;

@@ -53,7 +53,7 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 			task.run();
 		}
 		catch (Throwable ex) {
-			logger.error("An internal timer task failed; other tasks are not affected", ex);
+			logger.error("An internal timer task failed; other tasks are not affected" + BackgroundLogger.REPORT_BUG, ex);
 		}
 	}
 

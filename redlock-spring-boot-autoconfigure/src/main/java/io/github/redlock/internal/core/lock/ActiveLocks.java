@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ActiveLocks {
 
-	private static final String CLOSED = "the Redlock is closed";
+	private static final String CLOSED = "the Redlock is closed. If the application is shutting down, retry on another"
+			+ " instance";
 
 	/**
 	 * Numbers the entries, so that they are listed and ended in the order of their start.

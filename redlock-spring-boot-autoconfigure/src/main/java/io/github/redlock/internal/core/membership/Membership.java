@@ -73,6 +73,9 @@ public final class Membership implements ActiveLocks.KeyListener {
 			+ " uses Redlock while it is created, and the connections are waiting for Spring's bean factory. Move that"
 			+ " call to an ApplicationRunner (see Troubleshooting in the reference documentation)";
 
+	private static final String UNVERIFIED_ADVICE = ". Check that all nodes are reachable, that the Redis user has the"
+			+ " required permissions, and that all instances list the same nodes";
+
 	private static final Logger logger = BackgroundLogger.of(Membership.class);
 
 	/**
@@ -363,7 +366,7 @@ public final class Membership implements ActiveLocks.KeyListener {
 		if (this.state == State.STARTING) {
 			logger.warn(
 					"{}: could not verify that the node list {} is compatible with other instances; starting anyway{}",
-					this.name, this.addresses, (this.evaluated == 0) ? STALL_ADVICE : "");
+					this.name, this.addresses, (this.evaluated == 0) ? STALL_ADVICE : UNVERIFIED_ADVICE);
 			completeStartup();
 		}
 	}

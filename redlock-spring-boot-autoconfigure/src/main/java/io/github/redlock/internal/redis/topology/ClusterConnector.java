@@ -153,7 +153,9 @@ public final class ClusterConnector {
 	}
 
 	private static ConnectionFailure otherCluster(Address address) {
-		return new ConnectionFailure("server " + address + " now belongs to another cluster", null);
+		return new ConnectionFailure(
+				"server " + address + " now belongs to another cluster; wait for the failover, or restore the shard",
+				null);
 	}
 
 	private Stream<Address> candidates(ConnectionSource settings) {

@@ -77,8 +77,10 @@ public final class SentinelAgreement {
 			}
 		}
 		String all = String.join("; ", answers);
-		throw new ConnectionFailure((sentinels.size() == 1) ? all : "at least " + required + " of " + sentinels.size()
-				+ " Sentinels must name the same master, without a tie (" + all + ")", null);
+		String disagreement = "at least " + required + " of " + sentinels.size()
+				+ " Sentinels must name the same master, without a tie (" + all
+				+ "); restore those that fail or disagree, and remove former ones from sentinel.nodes";
+		throw new ConnectionFailure((sentinels.size() == 1) ? all : disagreement, null);
 	}
 
 	/** Return how many more Sentinels name a server than any other server. */

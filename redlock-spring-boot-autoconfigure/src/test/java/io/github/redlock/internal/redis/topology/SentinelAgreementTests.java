@@ -78,7 +78,8 @@ class SentinelAgreementTests {
 	void failureListsEachAnswer() {
 		assertThatExceptionOfType(ConnectionFailure.class).isThrownBy(() -> find("a-b", null))
 			.withMessage("at least 2 of 3 Sentinels must name the same master, without a tie (Sentinel s:0 names"
-					+ " 127.0.0.1:97; Sentinel s:1: cannot connect: connection refused; Sentinel s:2 names 127.0.0.1:98)");
+					+ " 127.0.0.1:97; Sentinel s:1: cannot connect: connection refused; Sentinel s:2 names 127.0.0.1:98)"
+					+ "; restore those that fail or disagree, and remove former ones from sentinel.nodes");
 	}
 
 	@Test
