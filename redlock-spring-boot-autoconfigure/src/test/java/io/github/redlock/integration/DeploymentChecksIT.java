@@ -144,7 +144,7 @@ class DeploymentChecksIT {
 
 	@Test
 	void lockSurvivesRestartWithDocumentedDefaultUser(@TempDir Path data) throws IOException {
-		String rules = Files.readString(Path.of("..", "docs", "reference", "acl.md"))
+		String rules = Files.readString(Path.of("..", "docs", "operations", "redis-nodes.md"))
 			.replaceAll("(?s).*\\nuser default ([^\\r\\n]*).*", "$1");
 		RedisServer persistent = this.opened
 			.add(new RedisServer("--appendonly", "yes", "--appendfsync", "always", "--dir", data.toString()));

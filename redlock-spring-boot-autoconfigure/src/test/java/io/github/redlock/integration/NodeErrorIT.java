@@ -181,7 +181,7 @@ class NodeErrorIT extends AbstractQuorumIT {
 			}
 		},
 
-		PERMISSION_MISSING("grant it (see Redis permissions") {
+		PERMISSION_MISSING("grant it (see Redis nodes") {
 			@Override
 			void begin(Jedis jedis, int otherPort) {
 				jedis.aclSetUser("default", "-pexpire");

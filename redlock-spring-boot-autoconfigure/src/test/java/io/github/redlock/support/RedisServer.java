@@ -315,13 +315,13 @@ public final class RedisServer implements AutoCloseable {
 		return executable;
 	}
 
-	/** Find the ACL page from the directory of any module. */
+	/** Find the page with the ACL rules from the directory of any module. */
 	private static Path aclPage() {
 		Path directory = Path.of("").toAbsolutePath();
 		while (!Files.exists(directory.resolve("mvnw"))) {
 			directory = directory.getParent();
 		}
-		return directory.resolve("docs/reference/acl.md");
+		return directory.resolve("docs/operations/redis-nodes.md");
 	}
 
 }

@@ -47,7 +47,7 @@ public enum ServerError {
 	 */
 	NOPERM("NOPERM|ACL failure|can't run this command", false,
 			"the Redis user lacks a required permission; grant it"
-					+ " (see Redis permissions in the reference documentation)"),
+					+ " (see Redis nodes in the reference documentation)"),
 
 	DENIED("DENIED|protected mode", false, "the server is in protected mode; configure authentication on the server"),
 
@@ -57,7 +57,8 @@ public enum ServerError {
 	CLUSTERDOWN("CLUSTERDOWN", false, "the Redis Cluster is down; check the state of its shards"),
 
 	TRYAGAIN("TRYAGAIN|ASK \\d+", false,
-			"the hash slot of the resource is being moved to another shard; retry, and if this lasts, complete the resharding"),
+			"the hash slot of the resource is being moved to another shard; retry, and if this lasts, complete the resharding"
+					+ " (if it was interrupted, run redis-cli --cluster fix)"),
 
 	MOVED("MOVED", false, "the server belongs to a Redis Cluster; configure the node with cluster.nodes"),
 
