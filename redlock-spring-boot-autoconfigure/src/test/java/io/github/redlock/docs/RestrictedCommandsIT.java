@@ -45,8 +45,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests each row of the table in {@code managed-redis.md} with each driver, first with
- * the default settings and then with the settings that the row itself advises.
+ * Tests the first five rows of the table in {@code managed-redis.md} with each driver,
+ * first with the default settings and then with the settings that the row itself advises.
  */
 @Timeout(120)
 class RestrictedCommandsIT {
