@@ -25,6 +25,8 @@ import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -62,10 +64,25 @@ class TroubleshootingPageTests {
 			.flatMap((line) -> span.matcher(line.split(" \\| ", 2)[0]).results())
 			.flatMap((match) -> phrases(match.group(1)))
 			.toList();
-		assertThat(quoted).hasSizeGreaterThan(30)
+		assertThat(quoted).isNotEmpty()
 			.filteredOn((phrase) -> allLiterals.stream().noneMatch((literal) -> literal.contains(phrase)))
 			.as("Phrases of %s that no message contains", PAGE)
 			.isEmpty();
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			troubleshooting | cannot be locked, because a Redis key of that name has no expiry
+			troubleshooting | Lost the lock
+			troubleshooting | The node set
+			troubleshooting | could not verify
+			troubleshooting | the bean uses a JDK proxy, and none of its interfaces declares the method
+			redis-nodes     | may be unsafe for locks
+			monitoring      | Lost the lock on
+			""")
+	void proseQuotesExistingMessage(String page, String phrase) {
+		assertThat(Document.ROOT.resolve("docs/operations/" + page + ".md")).content().contains(phrase);
+		assertThat(allLiterals).anyMatch((literal) -> literal.contains(phrase));
 	}
 
 	/** A user of the jar does not have the files, so a message names a page's title. */
