@@ -201,7 +201,8 @@ class DocumentSnippetTests {
 	@Test
 	void everySqlBlockAppearsInSources() {
 		String sources = sql(sources(".java", Path.of("src/test/java/io/github/redlock/docs"), SAMPLE.resolve("src"))
-				+ sources(".sql", SAMPLE.resolve("src/main/resources"), Path.of("src/main/resources")));
+				+ sources(".sql", SAMPLE.resolve("src/main/resources"), Path.of("src/main/resources"),
+						Document.ROOT.resolve("verification/database-tests/src/test/resources")));
 		assertThat(blocks("sql")).isNotEmpty()
 			.allSatisfy((block) -> assertThat(
 					block.text().lines().map(String::strip).filter((line) -> !line.isEmpty() && !line.startsWith("--")))

@@ -39,12 +39,13 @@ final class PropertyNames {
 	private static final String METADATA = "META-INF/spring-configuration-metadata.json";
 
 	/**
-	 * Properties of {@code spring-boot-jdbc}. That module is not on the test classpath,
-	 * because it would add a data source to every test application.
+	 * Properties of {@code spring-boot-jdbc} and {@code spring-boot-flyway}. Those
+	 * modules are not on the test classpath, because they would add a data source to
+	 * every test application.
 	 */
 	private static final Set<String> DATA_SOURCE = Set.of("spring.datasource.url", "spring.datasource.username",
 			"spring.datasource.password", "spring.datasource.hikari.transaction-isolation",
-			"spring.datasource.hikari.connection-init-sql");
+			"spring.datasource.hikari.connection-init-sql", "spring.flyway.postgresql.transactional-lock");
 
 	private final Map<String, Map<String, Object>> byName = new TreeMap<>();
 

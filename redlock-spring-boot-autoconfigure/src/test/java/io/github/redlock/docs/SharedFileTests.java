@@ -22,10 +22,10 @@ import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs the application of the quick start. */
+/** Increments a counter in a file through a locked controller. */
 @SpringBootTest(classes = CounterApplication.class, webEnvironment = WebEnvironment.NONE)
 @AutoConfigureRedlock
-class QuickStartTests {
+class SharedFileTests {
 
 	@Test
 	void losesNoIncrement(@Autowired CounterApplication application) throws Exception {

@@ -3,16 +3,18 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package com.example.stock;
+package com.example.inventory;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.scheduling.annotation.EnableScheduling;
 
 @SpringBootApplication
-public class StockApplication {
+@EnableScheduling
+public class InventoryApplication {
 
 	public static void main(String[] args) {
-		SpringApplication.run(StockApplication.class, args);
+		SpringApplication.run(InventoryApplication.class, args);
 	}
 
 }

@@ -25,10 +25,10 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs the controller of the tutorial against an H2 database. */
+/** Runs a locked, transactional controller against an H2 database. */
 @SpringJUnitConfig
 @AutoConfigureRedlock
-class ProductionTutorialTests {
+class JdbcControllerTests {
 
 	@Test
 	void sellsInFencedTransaction(@Autowired StockController controller, @Autowired JdbcTemplate jdbc) {
