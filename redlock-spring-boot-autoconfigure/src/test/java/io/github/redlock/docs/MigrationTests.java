@@ -84,7 +84,7 @@ class MigrationTests {
 
 	@Test
 	void configurationExampleMatchesNodeRedlockDefaults() throws IOException {
-		String yaml = Document.of("docs/reference/migration/node-redlock.md").blocks("yaml").get(0);
+		String yaml = Document.of("docs/reference/migration/README.md").blocks("yaml").get(0);
 		PropertySource<?> source = new YamlPropertySourceLoader()
 			.load("example", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)))
 			.get(0);
