@@ -40,6 +40,9 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * {@code KeepAliveLockProvider}. If a lock is lost before its task ends, the loss is
  * logged and published as an event.
  * <p>
+ * A task can check its lock with {@code CurrentLock.assertLocked()}, and call
+ * {@code CurrentLock.get()} for its fencing token.
+ * <p>
  * If too few nodes respond, the task fails with a {@link LockNotAcquiredException}
  * instead of being skipped. If no quorum confirms an extension within five seconds, a
  * {@link io.github.redlock.RedlockException} is thrown, and the lock keeps its previous
