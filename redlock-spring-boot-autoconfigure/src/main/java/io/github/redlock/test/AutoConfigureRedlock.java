@@ -30,6 +30,10 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  * With {@code @SpringBootTest}, this annotation is equivalent to setting
  * {@code redlock.mode=in-memory}. Inject {@link InMemoryLocks} to simulate contention and
  * failures. The locks are reset after each test method.
+ * <p>
+ * If your application sets {@code redlock.fencing.jdbc.enabled=true}, you do not have to
+ * unset it for a slice without a transaction manager, such as {@code @WebMvcTest}. Such a
+ * slice ignores the property.
  *
  * @since 1.0.0
  */

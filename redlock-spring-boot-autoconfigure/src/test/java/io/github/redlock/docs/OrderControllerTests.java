@@ -24,7 +24,7 @@ import org.springframework.web.bind.annotation.RestController;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.BDDMockito.given;
 
-/** Runs the test of error responses in the testing guide. */
+/** Tests error responses with a mock, as the testing guide describes. */
 @WebMvcTest(OrderController.class)
 class OrderControllerTests {
 

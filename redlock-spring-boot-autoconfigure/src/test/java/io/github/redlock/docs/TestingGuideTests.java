@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Runs the examples of the testing guide that do not need a Spring Boot application. The
- * other examples are in the {@code com.example} package.
+ * Uses in-memory locks without Spring, as the testing guide describes. The examples of
+ * that guide are in the {@code com.example} package.
  */
 class TestingGuideTests {
 
