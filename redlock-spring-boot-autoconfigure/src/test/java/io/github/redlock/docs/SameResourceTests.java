@@ -20,10 +20,10 @@ import org.springframework.transaction.annotation.Transactional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs the examples of the README. */
-@SpringJUnitConfig({ ReadmeTests.Payments.class, ReadmeTests.TransactionalPayments.class })
+/** Checks that the annotation and the bean lock the same resource. */
+@SpringJUnitConfig({ SameResourceTests.Payments.class, SameResourceTests.TransactionalPayments.class })
 @AutoConfigureRedlock
-class ReadmeTests {
+class SameResourceTests {
 
 	@Test
 	void annotationAndBeanLockSameResource(@Autowired Payments payments) {
