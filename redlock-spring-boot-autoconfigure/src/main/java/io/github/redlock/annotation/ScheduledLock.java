@@ -112,10 +112,10 @@ public @interface ScheduledLock {
 	 * time is enough, because the scheduled time is reserved, either by this call or by
 	 * the calling job.</li>
 	 * <li>If the times of a cron task cannot be reserved, for example because it calls
-	 * the method on another thread, use more than any instance can lag behind the
-	 * first. For example, if the clocks differ by up to one minute and an hourly job can
-	 * wait five minutes for a scheduler thread, the lag is up to six minutes, so
-	 * {@code 10m} is enough.</li>
+	 * the method on another thread, use more than any instance can lag behind the first.
+	 * For example, if the clocks differ by up to one minute and an hourly job can wait
+	 * five minutes for a scheduler thread, the lag is up to six minutes, so {@code 10m}
+	 * is enough.</li>
 	 * </ul>
 	 * <p>
 	 * The library does not apply the 95% by itself, because the hold time also applies to

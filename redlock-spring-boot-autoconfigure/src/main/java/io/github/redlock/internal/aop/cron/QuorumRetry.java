@@ -78,7 +78,8 @@ public final class QuorumRetry {
 		if (firstFailure) {
 			logger.warn("The scheduled task {} is waiting for a quorum of Redis nodes, for at most {}ms."
 					+ " If a NoQuorumException follows, this instance has given up on the run. If none follows, the task has"
-					+ " run on one instance or was skipped. {}", this.method, Duration.ofNanos(left).toMillis(), failure.getMessage());
+					+ " run on one instance or was skipped. {}", this.method, Duration.ofNanos(left).toMillis(),
+					failure.getMessage());
 		}
 		try {
 			time.sleep(pause);

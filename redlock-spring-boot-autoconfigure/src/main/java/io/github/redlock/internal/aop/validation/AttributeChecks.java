@@ -28,8 +28,10 @@ final class AttributeChecks {
 		if (Proxies.findClient(attributes.redlock().get()).isEmpty()) {
 			// A test that mocks the bean must still start, because it may never call this
 			// method.
-			logger.warn("Calls to {} will fail, because the Redlock bean is a mock or a custom implementation."
-					+ " In a test, use the in-memory locks of @AutoConfigureRedlock instead", attributes.description());
+			logger.warn(
+					"Calls to {} will fail, because the Redlock bean is a mock or a custom implementation."
+							+ " In a test, use the in-memory locks of @AutoConfigureRedlock instead",
+					attributes.description());
 			return;
 		}
 		checkHoldAtLeast(attributes, checkOptions(attributes));

@@ -69,8 +69,7 @@ public final class ScheduleChecks {
 						+ " Keep @DistributedLock too if other code uses that lock, and during the rolling update."
 						+ " For a poller with a fixed rate or delay that each instance may run, set holdAtLeast = \"0\" in"
 						+ " @ScheduledLock. If each instance must run the task, as for a local cache, move the lock to a"
-						+ " method of another bean instead, and give it a wait time",
-						task);
+						+ " method of another bean instead, and give it a wait time", task);
 		}
 		ScheduleIntervals.shortest(schedules, this.placeholders)
 			.filter((period) -> holdAtLeast.compareTo(period) >= 0 && !holdAtLeast.isZero())

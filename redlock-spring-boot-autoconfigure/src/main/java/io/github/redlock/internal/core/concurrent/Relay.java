@@ -158,7 +158,8 @@ public final class Relay {
 			catch (RuntimeException | Error ex) {
 				this.ended.complete(ex);
 				if (!this.awaited) {
-					logger.error("Unexpected error while locking for a virtual thread" + BackgroundLogger.REPORT_BUG, ex);
+					logger.error("Unexpected error while locking for a virtual thread" + BackgroundLogger.REPORT_BUG,
+							ex);
 				}
 			}
 			RUNNING.set(null);

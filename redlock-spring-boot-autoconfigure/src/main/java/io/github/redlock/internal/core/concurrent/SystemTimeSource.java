@@ -53,7 +53,8 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 			task.run();
 		}
 		catch (Throwable ex) {
-			logger.error("An internal timer task failed; other tasks are not affected" + BackgroundLogger.REPORT_BUG, ex);
+			logger.error("An internal timer task failed; other tasks are not affected" + BackgroundLogger.REPORT_BUG,
+					ex);
 		}
 	}
 
