@@ -41,9 +41,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class BatchCostTests {
 
-	private static final Runnable NOTHING = () -> {
-	};
-
 	private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
 	private final FakeCluster cluster = new FakeCluster(1);
@@ -72,26 +69,26 @@ class BatchCostTests {
 
 	@Test
 	void listWhoseElementsAreLockedTogether() {
-		assertLinear(100, (service, ids) -> service.all(ids, () -> withLocks(ids, NOTHING)));
+		assertLinear(100, (service, ids) -> service.all(ids, () -> withLocks(ids, BatchCostTests::nothing)));
 	}
 
 	@Test
 	void locksThatAreReenteredAsList() {
-		assertLinear(100, (service, ids) -> withLocks(ids, () -> service.all(ids, NOTHING)));
+		assertLinear(100, (service, ids) -> withLocks(ids, () -> service.all(ids, BatchCostTests::nothing)));
 	}
 
 	@Test
 	void locksThatAreHeldTogether() {
 		assertLinear(300, (service, ids) -> withLocks(ids, () -> ids.forEach((id) -> {
 			CurrentLock.assertLocked("item:" + id);
-			CurrentLock.unguarded(NOTHING);
+			CurrentLock.unguarded(BatchCostTests::nothing);
 		})));
 	}
 
 	@Test
 	void transactionalCallsUnderManyLocks() {
 		assertLinear(100, (service, ids) -> withLocks(ids, () -> service.batch(() -> ids.forEach((id) -> {
-			service.batch(NOTHING);
+			service.batch(BatchCostTests::nothing);
 			service.suspending();
 		}))));
 	}
@@ -121,6 +118,9 @@ class BatchCostTests {
 			await(service.reactiveBatch(service.reactive(ids, Mono.empty())
 				.thenMany(Flux.fromIterable(ids).flatMap((id) -> service.reactive(id, work), ids.size()))));
 		});
+	}
+
+	private static void nothing() {
 	}
 
 	private void withLocks(List<Long> ids, Runnable work) {
@@ -160,7 +160,7 @@ class BatchCostTests {
 					assertThat(large.bytes).as("allocated bytes").isBetween(small.bytes, 13 * small.bytes);
 					assertThat(large.readings).as("readings of the clock")
 						.isBetween(small.readings, 13 * small.readings);
-					service.one(0, NOTHING);
+					service.one(0, BatchCostTests::nothing);
 					assertThat(database.jdbc().queryForObject("SELECT COUNT(*) FROM redlock_fence", Long.class))
 						.as("the transactions are fenced")
 						.isPositive();

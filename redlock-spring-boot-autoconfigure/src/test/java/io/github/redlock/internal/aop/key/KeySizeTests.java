@@ -8,6 +8,7 @@ package io.github.redlock.internal.aop.key;
 import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.CharBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -56,7 +57,7 @@ class KeySizeTests {
 	void rejectsLongTextInEachFormWithoutCopyingIt() {
 		String text = "x".repeat(5_000_000);
 		with((service) -> {
-			for (Object key : List.of(text, new StringBuilder(text), new Pair("a", new Pair(text, "b")))) {
+			for (Object key : List.of(text, CharBuffer.wrap(text), new Pair("a", new Pair(text, "b")))) {
 				assertRejectedCheaply(service::named, key, "at most 65536");
 				assertRejectedCheaply(service::named, List.of("a", key), "at most 65536");
 				assertRejectedCheaply(service::template, key, "at most 65536");

@@ -61,7 +61,7 @@ class WaitingForPermitTests {
 		List<LockHandle> holders = exhaust();
 		List<CompletableFuture<LockHandle>> waiters = waiters(2 * PERMITS, 2, PERMIT);
 		for (int served = 4; served <= PERMITS; served += 4) {
-			holders.subList(served - 4, served).forEach(LockHandle::releaseAsync);
+			holders.subList(served - 4, served).forEach(LockHandle::close);
 			advance(notified ? 20 : 420);
 			assertThat(waiters.subList(0, served)).allSatisfy((call) -> assertThat(call).isCompleted());
 			assertThat(waiters.subList(served, 2 * PERMITS)).noneMatch(CompletableFuture::isDone);
@@ -84,7 +84,9 @@ class WaitingForPermitTests {
 			advance(30);
 		}
 		List<Long> grants = new ArrayList<>();
-		waiters(PERMITS, instances, limited).forEach((call) -> call.thenRun(() -> grants.add(millis())));
+		for (CompletableFuture<LockHandle> call : waiters(PERMITS, instances, limited)) {
+			CompletableFuture<Void> unused = call.thenRun(() -> grants.add(millis()));
+		}
 		advance((int) (expiries.get(0) - millis()));
 		this.cluster.clearLogs();
 		advance(800);
@@ -99,8 +101,9 @@ class WaitingForPermitTests {
 	@CsvSource({ "900,600", "2000,3600" })
 	void entryOutlivesCrashForAsLongAsThatOfReader(int waitedMillis, int lifetimeMillis) {
 		exhaust();
-		this.waiting.get(0).acquireAsync("a", PERMIT);
+		CompletableFuture<LockHandle> waiter = this.waiting.get(0).acquireAsync("a", PERMIT);
 		advance(waitedMillis);
+		assertThat(waiter).isNotDone();
 		this.node.loseRequests(true);
 		advance(lifetimeMillis - 310);
 		assertThat(this.node.hasQueue("a")).isTrue();
