@@ -88,6 +88,7 @@ final class Benchmarks {
 			case "locks" -> () -> this.report.addWithChart(UncontendedLocks.standalone(this.rounds));
 			case "replica" -> () -> this.report.add(UncontendedLocks.replicated(this.rounds));
 			case "cluster" -> () -> this.report.add(UncontendedLocks.cluster(this.rounds));
+			case "interfaces" -> () -> Interfaces.run(this.report, this.rounds);
 			case "contention" -> () -> Contention.run(this.report, "Contention", Contention.LOCK_TYPES, this.rounds);
 			case "contention-faults" ->
 				() -> Contention.run(this.report, "Contention with faults", Contention.FAULTS, this.rounds);

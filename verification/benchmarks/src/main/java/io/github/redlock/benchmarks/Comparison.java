@@ -60,16 +60,20 @@ final class Comparison<W> {
 		}
 	}
 
-	/** Measure each workload, after one round whose results are discarded. */
 	void measure(List<W> workloads, int rounds) throws Exception {
+		measure(workloads, rounds, SLICE);
+	}
+
+	/** Measure each workload, after one round whose results are discarded. */
+	void measure(List<W> workloads, int rounds, Duration slice) throws Exception {
 		List<Map.Entry<String, Implementation<W>>> order = new ArrayList<>(this.implementations.entrySet());
 		for (W workload : workloads) {
-			warmUp(names(), workload, SLICE);
+			warmUp(names(), workload, slice);
 			Map<String, List<Double>> results = new LinkedHashMap<>();
 			for (int round = 0; round < rounds; round++) {
 				for (Map.Entry<String, Implementation<W>> entry : order) {
 					results.computeIfAbsent(entry.getKey(), (name) -> new ArrayList<>())
-						.add(entry.getValue().run(workload, SLICE));
+						.add(entry.getValue().run(workload, slice));
 				}
 				// Background work can outlast a slice, so vary which slice follows it.
 				Collections.reverse(order);

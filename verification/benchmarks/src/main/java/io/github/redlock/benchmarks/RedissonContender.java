@@ -51,7 +51,7 @@ final class RedissonContender implements Contender {
 		return new RedissonContender(List.of(Redisson.create(config)));
 	}
 
-	private static RedissonClient client(int port, Duration ttl) {
+	static RedissonClient client(int port, Duration ttl) {
 		Config config = new Config();
 		config.setLockWatchdogTimeout(ttl.toMillis());
 		config.useSingleServer().setAddress("redis://" + Nodes.HOST + ":" + port);

@@ -86,6 +86,23 @@ final class Report {
 		add(comparison.title(), rows);
 	}
 
+	/**
+	 * Add a table with a row for each comparison and a column for each workload. It shows
+	 * the ratios and the median rates of one implementation.
+	 */
+	void addRatios(String title, List<? extends Comparison<?>> comparisons, String name) {
+		List<String> workloads = comparisons.get(0).workloads();
+		List<List<String>> rows = new ArrayList<>();
+		rows.add(row("Call", workloads.stream()));
+		for (Comparison<?> comparison : comparisons) {
+			rows.add(row(comparison.title(),
+					workloads.stream()
+						.map((workload) -> spread(comparison.ratios(workload, name)) + ", "
+								+ rate(comparison.rates(workload, name)))));
+		}
+		add(title, rows);
+	}
+
 	void addWithChart(Comparison<?> comparison) {
 		add(comparison);
 		this.charted.add(comparison);
@@ -114,7 +131,11 @@ final class Report {
 
 	/** Format the rates to which the other rows of a table refer. */
 	static String baseline(List<Double> rates) {
-		return String.format(Locale.ROOT, "1.00 (%,.0f/s)", median(rates));
+		return "1.00 (" + rate(rates) + ")";
+	}
+
+	private static String rate(List<Double> rates) {
+		return String.format(Locale.ROOT, "%,.0f/s", median(rates));
 	}
 
 	private static double median(List<Double> values) {
