@@ -63,7 +63,10 @@ final class FencingStatements {
 
 	/**
 	 * The upsert for MySQL that stores a token and a given version. If the row already
-	 * has a higher token, the statement leaves the row unchanged.
+	 * has a higher token, the statement fails with an arithmetic overflow, in every SQL
+	 * mode. That leaves the row unchanged and the transaction open. The update count
+	 * could not report a stale token, because the drivers return 1 both for a new row and
+	 * for an unchanged one.
 	 * @see #storeArguments
 	 */
 	final String storeUnlessStale;
@@ -98,7 +101,8 @@ final class FencingStatements {
 		this.selectForUpdate = this.select + " FOR UPDATE";
 		this.upsert = upsert(dialect).formatted(table);
 		this.storeUnlessStale = "INSERT INTO " + table + COLUMNS + " VALUES (?, ?, ?) ON DUPLICATE KEY UPDATE"
-				+ " version = CASE WHEN token > ? THEN version ELSE ? END, token = GREATEST(token, ?)";
+				+ " version = CASE WHEN token > ? THEN token * " + Long.MAX_VALUE + " ELSE ? END,"
+				+ " token = GREATEST(token, ?)";
 		this.lock = "INSERT INTO " + table + COLUMNS + " VALUES (?, 0, 0) ON DUPLICATE KEY UPDATE version = version";
 		this.location = location(dialect, table, this.qualified);
 		this.check = "UPDATE " + table + " SET token = token, version = version WHERE resource_key = ''";

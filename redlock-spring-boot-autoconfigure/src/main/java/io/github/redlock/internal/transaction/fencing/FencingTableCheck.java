@@ -33,9 +33,15 @@ final class FencingTableCheck {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-	private static final long CURRENT_TOKEN = 2;
+	/**
+	 * The update count with which MySQL reports that an upsert has changed an existing
+	 * row.
+	 * @see <a href="https://dev.mysql.com/doc/refman/8.4/en/insert-on-duplicate.html">The
+	 * MySQL reference</a>
+	 */
+	private static final int ROW_CHANGED = 2;
 
-	private static final long STALE_TOKEN = CURRENT_TOKEN - 1;
+	private static final long TOKEN = 2;
 
 	private static final long VERSION = 1;
 
@@ -57,12 +63,11 @@ final class FencingTableCheck {
 	void run() throws SQLException {
 		this.connection.setAutoCommit(false);
 		try {
-			if (this.sql.dialect.reliesOnUpdateCount()) {
+			if (this.sql.dialect.hidesStaleSnapshots()) {
 				checkOnMySql();
 			}
 			else {
-				this.statements.execute(null, PreparedStatement::execute, this.sql.upsert, this.key, CURRENT_TOKEN,
-						CURRENT_TOKEN);
+				this.statements.execute(null, PreparedStatement::execute, this.sql.upsert, this.key, TOKEN, TOKEN);
 			}
 		}
 		finally {
@@ -75,18 +80,18 @@ final class FencingTableCheck {
 	}
 
 	/**
-	 * Check that storing a stale token leaves a row unchanged. {@link FencingTable#store}
-	 * takes a changed row as proof that the token was accepted. A trigger that sets a
-	 * timestamp on each update changes the row even for a stale token, and would
-	 * therefore let a former holder commit.
+	 * Check that locking a row leaves it unchanged, as
+	 * {@link FencingTable#versionInSnapshot} requires. A trigger that sets a timestamp on
+	 * each update changes the row. The transaction would then read its own write instead
+	 * of its snapshot, and miss that the snapshot is stale.
 	 */
 	private void checkOnMySql() throws SQLException {
 		try {
-			store(CURRENT_TOKEN);
+			update(this.sql.storeUnlessStale, FencingStatements.storeArguments(this.key, TOKEN, VERSION));
 			// A changed row normally counts as 2. MariaDB's system versioning also counts
 			// the history row that it adds, so a higher count also means a change.
-			if (store(STALE_TOKEN) >= FencingDialect.ROW_CHANGED) {
-				throw defect("changes rows by itself, which can hide a stale token or snapshot",
+			if (update(this.sql.lock, this.key) >= ROW_CHANGED) {
+				throw defect("changes rows by itself, which can hide a stale snapshot",
 						" It must have neither a BEFORE UPDATE trigger nor system versioning.");
 			}
 			if (countRows() > 1) {
@@ -106,9 +111,8 @@ final class FencingTableCheck {
 		}
 	}
 
-	private int store(long token) {
-		return this.statements.execute(TIMEOUT, PreparedStatement::executeUpdate, this.sql.storeUnlessStale,
-				FencingStatements.storeArguments(this.key, token, VERSION));
+	private int update(String statement, Object... arguments) {
+		return this.statements.execute(TIMEOUT, PreparedStatement::executeUpdate, statement, arguments);
 	}
 
 	/**

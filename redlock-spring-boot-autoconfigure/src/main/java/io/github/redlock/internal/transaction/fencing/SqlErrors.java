@@ -66,6 +66,14 @@ final class SqlErrors {
 		return error instanceof SQLTimeoutException || state(error).equals("57014") || state(error).equals("70100");
 	}
 
+	/**
+	 * Return whether a value was invalid, as after an overflow. The drivers agree on
+	 * neither the type nor the exact state of that error.
+	 */
+	static boolean isDataError(@Nullable SQLException error) {
+		return state(error).startsWith("22");
+	}
+
 	private static String state(@Nullable SQLException error) {
 		return (error != null) ? String.valueOf(error.getSQLState()) : "";
 	}

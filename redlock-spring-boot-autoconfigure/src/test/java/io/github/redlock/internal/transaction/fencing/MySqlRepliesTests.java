@@ -6,6 +6,7 @@
 package io.github.redlock.internal.transaction.fencing;
 
 import java.sql.Connection;
+import java.sql.DataTruncation;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -24,6 +25,8 @@ import io.github.redlock.LockOptions;
 import io.github.redlock.RedlockConfigurationException;
 import io.github.redlock.internal.core.concurrent.TimeSource;
 import io.github.redlock.internal.scope.DefaultLockHandle;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,9 +34,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Answers;
 
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.dao.QueryTimeoutException;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -71,21 +77,61 @@ class MySqlRepliesTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "0, 9", "1, 9", "2, 5", "3, 9" })
-	void readsRowUnlessUpdateCountProvesChange(int count, long expectedToken) throws SQLException {
+	@MethodSource("overflows")
+	void returnsRowOfSuccessorAfterOverflow(SQLException overflow) throws SQLException {
+		assertThat(storeWithError(5, 9L, overflow).token()).isEqualTo(9);
+	}
+
+	/** Return the errors of Connector/J and of MariaDB's driver. */
+	static Stream<SQLException> overflows() {
+		return Stream.of(new DataTruncation(0, true, false, 0, 0),
+				new SQLSyntaxErrorException("Out of range", "22003", 1690));
+	}
+
+	@ParameterizedTest
+	@NullSource
+	@ValueSource(longs = { 4, 5 })
+	void throwsOverflowThatNoHigherTokenExplains(Long stored) {
+		assertThatExceptionOfType(DataAccessException.class)
+			.isThrownBy(() -> storeWithError(5, stored, new SQLException("Out of range", "22003")));
+	}
+
+	private Row storeWithError(long token, Long stored, SQLException error) throws SQLException {
 		FencingTable table = open();
-		ResultSet successor = mock();
-		given(successor.next()).willReturn(true, false);
-		given(successor.getLong(1)).willReturn(9L);
-		given(this.statement.executeQuery()).willReturn(successor);
-		given(this.statement.executeUpdate()).willReturn(count);
-		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource))
-			.executeWithoutResult((status) -> assertThat(table.store("key", 5, null).token()).isEqualTo(expectedToken));
+		givenRow(stored);
+		given(this.statement.executeUpdate()).willThrow(error);
+		return new TransactionTemplate(new DataSourceTransactionManager(this.dataSource))
+			.execute((status) -> table.store("key", token, null));
+	}
+
+	@Test
+	void refusesCommitOfStaleTokenIfServerIgnoresOverflow() throws SQLException {
+		DefaultLockHandle lock = (DefaultLockHandle) new FakeCluster(1).client().acquire("a");
+		FencingTable table = open();
+		givenRow(lock.fencingToken() + 1);
+		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource)).executeWithoutResult((status) -> {
+			TransactionFence fence = new TransactionFence(
+					new ManagedDatabase(this.dataSource, FencingMode.REQUIRED, () -> table), null);
+			LockScope scope = mock(Answers.RETURNS_DEEP_STUBS);
+			given(scope.claim().isFenced()).willReturn(true);
+			given(scope.locks()).willReturn(List.of(lock));
+			fence.fenceScopes(List.of(scope), false);
+			assertThat(fence.failure()).isNull();
+			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(fence::verifyRows);
+			fence.completed();
+		});
+	}
+
+	private void givenRow(Long token) throws SQLException {
+		ResultSet rows = mock();
+		given(rows.next()).willReturn(token != null, false);
+		given(rows.getLong(1)).willReturn((token != null) ? token : 0);
+		given(this.statement.executeQuery()).willReturn(rows);
 	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 3 })
-	void rejectsTableWhoseRowIsChangedByStaleToken(int count) throws SQLException {
+	void rejectsTableWhoseRowIsChangedByLockingIt(int count) throws SQLException {
 		given(this.statement.executeUpdate()).willReturn(1, count);
 		assertThatExceptionOfType(RedlockConfigurationException.class).isThrownBy(this::open)
 			.withMessageContaining("changes rows by itself");
