@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 
 /**
@@ -89,6 +90,16 @@ final class Interfaces {
 			comparison.measure(workloads, Math.min(rounds, MAX_ROUNDS), SLICE);
 		}
 		report.addRatios(title + " (" + REDISSON + " = 1.00)", comparisons, Report.LIBRARY);
+	}
+
+	static void lockAndUnlock(Lock lock) {
+		lock.lock();
+		try {
+			// Only the lock is measured.
+		}
+		finally {
+			lock.unlock();
+		}
 	}
 
 	enum Feature {

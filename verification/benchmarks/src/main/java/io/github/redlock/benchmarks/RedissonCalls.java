@@ -67,11 +67,7 @@ final class RedissonCalls implements AutoCloseable {
 	private Call locking(Style style, Function<List<String>, RLock> locks,
 			Function<List<String>, RLockReactive> reactiveLocks) {
 		return switch (style) {
-			case ANNOTATION, CALLBACK, HANDLE, LOCK -> (resources) -> {
-				RLock lock = locks.apply(resources);
-				lock.lock();
-				lock.unlock();
-			};
+			case ANNOTATION, CALLBACK, HANDLE, LOCK -> (resources) -> Interfaces.lockAndUnlock(locks.apply(resources));
 			case FUTURE -> (resources) -> {
 				RLock lock = locks.apply(resources);
 				long owner = this.owners.decrementAndGet();

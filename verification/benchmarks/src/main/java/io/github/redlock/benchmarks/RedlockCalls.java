@@ -71,11 +71,7 @@ final class RedlockCalls implements AutoCloseable {
 	}
 
 	private static Call locking(Function<String, Lock> locks) {
-		return (resources) -> {
-			Lock lock = locks.apply(resources.get(0));
-			lock.lock();
-			lock.unlock();
-		};
+		return (resources) -> Interfaces.lockAndUnlock(locks.apply(resources.get(0)));
 	}
 
 	private void callAnnotated(Feature feature, List<String> resources) {
