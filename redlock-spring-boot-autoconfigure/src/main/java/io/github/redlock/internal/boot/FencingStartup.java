@@ -122,7 +122,14 @@ public final class FencingStartup implements SmartInitializingSingleton {
 		}
 	}
 
-	/** A blocking transaction finds only the locks of its thread. */
+	/**
+	 * A blocking transaction finds only the locks of its thread.
+	 * <p>
+	 * It therefore does not see the lock of a publisher or a coroutine. The startup fails
+	 * for such a method, instead of copying the lock to each thread that runs its work.
+	 * Copying would leave most such transactions unprotected anyway, and would break
+	 * correct programs.
+	 */
 	private static RuntimeException unfenceable(MethodDescription method) {
 		return method.unsupported(
 				"it is reactive or suspending, so the JDBC and JPA transactions of its work would not be fenced or rolled"

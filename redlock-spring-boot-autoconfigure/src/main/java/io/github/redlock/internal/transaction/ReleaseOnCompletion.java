@@ -29,6 +29,12 @@ import org.springframework.util.ReflectionUtils;
  * after all {@code afterCommit} callbacks. However, an {@code afterCompletion} callback
  * with the default order, such as a {@code @TransactionalEventListener}, has the same
  * precedence and can run after the release.
+ * <p>
+ * A scope that is still running, such as that of a locked transactional method, keeps its
+ * lock until its work ends. By then, Spring has reset the JDBC connection to auto-commit,
+ * which takes a round trip on MySQL. Releasing the lock before that reset would be
+ * faster, but could lose updates. A callback such as {@code afterCommit} can still write
+ * on the connection, and in Spring Framework 7.1.0, only the reset commits that write.
  */
 final class ReleaseOnCompletion implements TransactionSynchronization {
 

@@ -47,6 +47,10 @@ import org.springframework.util.function.SingletonSupplier;
  * lock never reaches them, and goes to the fallback method instead. Such an advisor must
  * therefore also apply to the fallback. The advisors are recognized by their class names,
  * because the library does not depend on them.
+ * <p>
+ * The lock advice must run outside the transaction advice, so that the commit precedes
+ * the release. These advisors have the same precedence as a transaction, so no order of
+ * the lock could be both after them and before the transaction.
  */
 final class AuthorizationChecks {
 

@@ -30,6 +30,9 @@ import org.slf4j.Logger;
  * would then time out. Before Java 24, our monitors pin a virtual thread to its carrier,
  * so no relay is needed.
  * <p>
+ * A longer command timeout would only hide the delay, and would slow the detection of
+ * real failures.
+ * <p>
  * Steps run in the order of their submission. All virtual threads depend on this one
  * thread, so a step must {@linkplain #defer defer} any application code. This class is
  * thread-safe.

@@ -20,6 +20,13 @@ import io.github.redlock.internal.core.node.LockRequest;
  * wall clock still orders the tokens, provided that the clients' clocks differ by less
  * than the time between two consecutive acquisitions.
  * <p>
+ * Two simpler designs are not sufficient. A counter on one server would be a single point
+ * of failure. Incrementing a counter on every node and using the highest result could
+ * give a later holder the same token or a lower one. Suppose that the counters of nodes
+ * 1, 2 and 3 were at 7, 5 and 5. A would lock nodes 1 and 2, receive 8 and 6, and use 8.
+ * Later, B would lock nodes 2 and 3, receive 7 and 6, and use 7, which is lower than A's
+ * token.
+ * <p>
  * Many resources share one fencing counter, so other clients keep raising that counter.
  * If the local clock is behind, the nodes would therefore reject most proposed tokens,
  * even for idle resources. To avoid these rejections, the generator tracks how far its

@@ -18,6 +18,11 @@ import io.github.redlock.internal.core.quorum.VotingRound;
  * quorum must grant the same index. A node on which the requested index is in use votes
  * {@link Vote.Taken} and reports all indexes in use. Choices are random, so that
  * simultaneous callers rarely request the same index.
+ * <p>
+ * Only counting the holders on each node would be unsafe. With two permits and three
+ * nodes, client A could obtain a permit from nodes 1 and 2, and client B from nodes 2 and
+ * 3. Nodes 1 and 3 would then each count only one holder, so they would admit client C as
+ * a third.
  */
 final class PermitIndexes {
 

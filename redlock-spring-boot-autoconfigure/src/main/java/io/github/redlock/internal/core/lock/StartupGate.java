@@ -23,6 +23,13 @@ import io.github.redlock.RedlockConfigurationException;
  * that needs the nodes. A check that began earlier in the background could time out
  * behind that lock, and leave the node list unverified.
  * <p>
+ * A bean that uses the client earlier must wait with that lock. Its call first records
+ * one metric on its own thread, which can find the tracer. Recording no metrics during
+ * the startup would not be enough, because Lettuce records its own. Recording that metric
+ * in every startup would deadlock applications whose own threads have already begun one.
+ * Other lookups during such a call, as by a credentials provider, get no mechanism,
+ * because they block Spring's own {@code RedisTemplate} too.
+ * <p>
  * Thread-safe.
  */
 public final class StartupGate {

@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
  * above the usual response time, because it includes the time in which the I/O threads of
  * a busy application get no processor. That delays no call as long as a quorum of nodes
  * responds and agrees.
+ * <p>
+ * A timeout of 200ms seems sufficient for three nodes, because two can vote without the
+ * third. However, a lack of processor time affects all nodes together, so calls would
+ * fail on healthy nodes. Giving up early helps only after a split vote, so only such an
+ * attempt is retried after 200ms. The price is that a hung node is detected later, and
+ * that a short TTL may not outlast dropped connections.
  *
  * @param limit the time after which a request fails
  * @param expected the time within which a node that is not stalled responds

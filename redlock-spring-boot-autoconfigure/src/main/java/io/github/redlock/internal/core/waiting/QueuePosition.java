@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * its own notifications. During an outage, no waiter is rejected, so each one polls and
  * sees the outage itself.
  * <p>
+ * If one reader polled for all readers of its process, later readers would share its
+ * place, and overtake a writer.
+ * <p>
  * The nodes cannot announce that a permit has expired, which is how each permit with a
  * minimum hold time ends. Only the first waiter of this process {@linkplain #nextPollAt
  * polls at that time}. Its request makes the nodes notify the waiters whose turn has

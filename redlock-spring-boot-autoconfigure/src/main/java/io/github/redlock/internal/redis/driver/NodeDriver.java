@@ -13,7 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.ClassUtils;
 
-/** Creates connection sources with one Redis client library. Thread-safe. */
+/**
+ * Creates connection sources with one Redis client library. Thread-safe.
+ * <p>
+ * A purpose-built Redis client would be faster than Jedis or Lettuce with a server on the
+ * same machine, but network latency and disk writes remove most of that advantage. The
+ * project would also have to maintain its own protocol and TLS code.
+ */
 public interface NodeDriver {
 
 	/** The name of a class whose presence indicates that Jedis is on the classpath. */

@@ -39,6 +39,11 @@ import org.springframework.dao.DataAccessResourceFailureException;
  * This class does not use Jedis's own subscriber. With an {@code AuthXManager}, that
  * subscriber in Jedis 8.0.2 keeps sending {@code AUTH} after the subscription has ended,
  * and reopens the closed socket for it.
+ * <p>
+ * That subscriber also returns its socket to the application's pool, where the extra
+ * replies would make the application's reads return the values of other keys. This class
+ * therefore sends {@code SUBSCRIBE} and reads the messages itself, and the socket is
+ * discarded afterward.
  */
 final class JedisDriverConnection extends DriverConnection {
 

@@ -27,6 +27,11 @@ import io.netty.channel.ConnectTimeoutException;
  * timeout of Jedis, the limit does not count a name lookup, class loading or a lack of
  * CPU time.
  * <p>
+ * Lettuce has one timer for the name lookup, class loading, TLS and all round trips of
+ * its handshake. Under a low CPU limit, that timer fails the first locks on healthy
+ * servers. A longer timeout is not an alternative, because every hung Sentinel would
+ * delay a failover by that time.
+ * <p>
  * The limit applies to opening the socket, and then to each command: those of the
  * handshake, the first of which also waits for TLS, and later ones such as {@code INFO}
  * and {@code SUBSCRIBE}. An idle connection waits for nothing, so it never times out. The

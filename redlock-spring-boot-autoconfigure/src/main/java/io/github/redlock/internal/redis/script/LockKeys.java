@@ -20,6 +20,10 @@ import io.github.redlock.internal.core.node.ReservedPrefixes;
  * most {@value Slots#COUNT} counters per prefix. If the prefix contains a hash tag, all
  * keys are in one slot, and the counter is selected by the hash slot of the resource name
  * without the prefix.
+ * <p>
+ * A separate counter for each resource would use unbounded memory. If such counters
+ * expired, a node would accept any token afterward, so the order of tokens would depend
+ * on the client clocks alone.
  */
 public final class LockKeys {
 
