@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * invocations are sent again too, so that the calls still run in their original order.
  * For example, a release must not overtake the acquisition that it undoes.
  * <p>
+ * If the connection is idle, a request is sent immediately. Otherwise, it joins the next
+ * batch, which runs up to 32 requests in one script invocation. A script cannot use keys
+ * from different hash slots, so the pipelines of a Redis Cluster do not merge requests.
+ * <p>
  * This class is not thread-safe. It collects {@linkplain Outcome outcomes} instead of
  * completing the calls, so that they can be delivered without holding a lock.
  */

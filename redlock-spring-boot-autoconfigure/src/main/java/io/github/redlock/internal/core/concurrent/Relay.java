@@ -33,6 +33,33 @@ import org.slf4j.Logger;
  * A longer command timeout would only hide the delay, and would slow the detection of
  * real failures.
  * <p>
+ * Each wakeup of a virtual thread is slow, which shapes the design:
+ * <ul>
+ * <li>A blocking acquisition runs as an asynchronous one, which the second timer thread
+ * advances. It wakes its caller once, with the result. {@code acquireAsync} does not wait
+ * at all.</li>
+ * <li>If a lock has expired by the time its caller runs again, {@code RelayedCall} tries
+ * again within the wait time or retry count. Listeners see the expired lock as acquired
+ * and lost, whereas the call is counted once, with its final outcome.</li>
+ * <li>A release or an extension waits for its step, so that, for example, a lock is
+ * invalid when {@code releaseAsync} returns.</li>
+ * <li>A step leaves its meters to the caller or to a callback thread.</li>
+ * </ul>
+ * <p>
+ * Acquisitions, extensions, releases, the detection of a loss, cron reservations,
+ * inspections and health probes are relayed, which {@code VirtualThreadTests} checks. A
+ * virtual thread still takes a shared lock in the following cases. They are infrequent,
+ * or their lock has so few users that a queue is unlikely:
+ * <ul>
+ * <li>Starting or closing a client or a leader election</li>
+ * <li>Reading the warnings of the nodes for {@code status()} and the gauges, or their
+ * pending releases for a cron retry</li>
+ * <li>Reading the votes of one attempt, for an exception or
+ * {@code LockHandle.attempts()}</li>
+ * <li>Setting the timers of a canceled asynchronous call or a reactive transaction</li>
+ * <li>Queuing a log message, or a release that has overflowed its stack</li>
+ * </ul>
+ * <p>
  * Steps run in the order of their submission. All virtual threads depend on this one
  * thread, so a step must {@linkplain #defer defer} any application code. This class is
  * thread-safe.

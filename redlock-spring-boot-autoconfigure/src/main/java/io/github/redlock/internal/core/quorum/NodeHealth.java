@@ -30,6 +30,10 @@ import org.slf4j.Logger;
  * until a probe succeeds. A probe is a test request that, like a lock request, writes a
  * key.
  * <p>
+ * A missing replica acknowledgment also makes a node unavailable. In a Redis Cluster,
+ * each shard is tracked separately. An unavailable node still receives the extensions and
+ * releases of held locks if it responds.
+ * <p>
  * At most one probe per node is in flight. The first probe is sent immediately, and later
  * probes are sent with exponential backoff. Only a response to a lock request resets the
  * backoff, so a node that passes probes but fails lock requests is not probed in a tight
