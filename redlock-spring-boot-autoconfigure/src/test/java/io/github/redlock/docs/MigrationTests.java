@@ -35,7 +35,7 @@ import org.springframework.core.io.ByteArrayResource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Verifies the examples and claims in the node-redlock migration guide. */
+/** Verifies the examples and claims of the migration page for node-redlock. */
 class MigrationTests {
 
 	private final FakeCluster cluster = new FakeCluster(3);

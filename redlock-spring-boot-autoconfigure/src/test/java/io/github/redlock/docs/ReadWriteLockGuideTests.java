@@ -23,7 +23,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs the examples of the read/write lock guide in memory. */
+/** Runs the read/write locks of the guide to shared locks in memory. */
 class ReadWriteLockGuideTests {
 
 	@Test

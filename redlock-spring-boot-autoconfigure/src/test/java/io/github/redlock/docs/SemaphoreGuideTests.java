@@ -22,7 +22,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs the examples of the semaphore guide in memory. */
+/** Runs the semaphores of the guide to shared locks in memory. */
 class SemaphoreGuideTests {
 
 	@Test

@@ -40,7 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-/** Runs each row of the lock4j migration guide with both libraries. */
+/** Runs each row of the migration table for lock4j with both libraries. */
 @Tag("long")
 class Lock4jIT {
 

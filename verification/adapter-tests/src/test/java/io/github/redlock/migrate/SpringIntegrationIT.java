@@ -50,7 +50,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
-/** Verifies the examples in the Spring Integration migration guide. */
+/** Verifies the examples of the migration page for Spring Integration. */
 class SpringIntegrationIT extends AbstractMigrationIT {
 
 	private static final int GROUPS = 20;
