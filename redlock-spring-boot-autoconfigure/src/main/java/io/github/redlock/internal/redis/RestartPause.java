@@ -28,10 +28,10 @@ import org.slf4j.Logger;
  * Unlike the quarantine of the {@link ServerCheck}, the pause lets renewals, repairs and
  * releases through, because A would otherwise lose its lock in a rolling restart.
  * <p>
- * The specification keeps every new server out of use for one TTL. As a default, that
- * rule would delay the first lock on every new server, as in each test. The price of
- * requiring a changed {@code run_id} is that a client that starts after the restart does
- * not pause.
+ * The specification keeps a server out of use for one TTL after it has started. As a
+ * default, that rule would delay the first lock on every new server, as in each test. The
+ * price of requiring a changed {@code run_id} is that a client that starts after the
+ * restart does not pause.
  * <p>
  * A new {@code run_id} causes no pause in these cases:
  * <ul>

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * responds and agrees.
  * <p>
  * A timeout of 200ms seems sufficient for three nodes, because two can vote without the
- * third. However, a lack of processor time affects all nodes together, so calls would
+ * third. However, a lack of processor time affects all nodes together, so calls could
  * fail on healthy nodes. Giving up early helps only after a split vote, so only such an
  * attempt is retried after 200ms. The price is that a hung node is detected later, and
  * that a short TTL may not outlast dropped connections.
