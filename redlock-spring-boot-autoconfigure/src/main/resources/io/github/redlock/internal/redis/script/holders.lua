@@ -41,28 +41,35 @@ local function isTaken(lock, permit)
 	return at > 0 and math.floor(string.byte(lock.bitmap, at) / 2 ^ (permit % 8)) % 2 == 1
 end
 
--- Mark a permit as in use (change = 1) or as free (change = -1) in the header of the sorted set.
+-- Mark a permit as in use (change = 1) or as free (change = -1) in the description of a lock, and return the former
+-- header. The caller replaces it in the same commands that change the holder, because the append-only file and the
+-- replicas receive each write with the whole key.
 local function changePermit(lock, permit, change)
-	redis.call('ZREM', lock.key, HEADER .. lock.bitmap)
+	local former = HEADER .. lock.bitmap
 	local bytes = 1 + math.floor(permit / 8)
 	local bitmap = string.rep('\0', math.max(bytes - #lock.bitmap, 0)) .. lock.bitmap
 	local at = #bitmap - bytes + 1
 	local byte = string.char(string.byte(bitmap, at) + change * 2 ^ (permit % 8))
 	lock.bitmap = string.sub(bitmap, 1, at - 1) .. byte .. string.sub(bitmap, at + 1)
 	lock.taken = lock.taken + change
-	redis.call('ZADD', lock.key, 0 - lock.taken, HEADER .. lock.bitmap)
+	return former
 end
 
+-- Remove a holder that is a member of the sorted set. If only the header would remain, delete the key instead.
 local function removeHolder(lock, holder)
-	redis.call('ZREM', lock.key, holder)
-	local permit = tonumber(string.match(holder, '^%d+'))
+	local permit, formerHeader = tonumber(string.match(holder, '^%d+')), nil
 	if permit > 0 then
-		changePermit(lock, permit, -1)
+		formerHeader = changePermit(lock, permit, -1)
 		lock.freedPermit = permit
 	end
-	if lock.taken == 0 and #redis.call('ZRANGE', lock.key, '1', '1') == 0 then
+	if lock.taken == 0 and #redis.call('ZRANGE', lock.key, '2', '2') == 0 then
 		redis.call('DEL', lock.key)
 		lock.shared = false
+	elseif formerHeader then
+		redis.call('ZREM', lock.key, holder, formerHeader)
+		redis.call('ZADD', lock.key, 0 - lock.taken, HEADER .. lock.bitmap)
+	else
+		redis.call('ZREM', lock.key, holder)
 	end
 end
 
@@ -166,12 +173,16 @@ local function hold(lock)
 		if lock.exclusive and lock.owned then
 			downgrade(lock)
 		elseif index > 0 and not lock.owned then
-			changePermit(lock, index, 1)
+			redis.call('ZREM', lock.key, changePermit(lock, index, 1))
 		elseif not lock.shared then
 			lock.bitmap = ''
-			redis.call('ZADD', lock.key, 0, HEADER)
 		end
-		redis.call('ZADD', lock.key, math.max(lock.now + ttl, lock.expiry or 0), member)
+		local expiry = math.max(lock.now + ttl, lock.expiry or 0)
+		if lock.owned then
+			redis.call('ZADD', lock.key, expiry, member)
+		else
+			redis.call('ZADD', lock.key, 0 - lock.taken, HEADER .. lock.bitmap, expiry, member)
+		end
 		lock.shared = true
 	end
 	if not exists then
