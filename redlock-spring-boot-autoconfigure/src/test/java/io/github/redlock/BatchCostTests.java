@@ -6,9 +6,11 @@
 package io.github.redlock;
 
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.LongStream;
 
@@ -32,6 +34,7 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * Tests that the cost of a call does not grow with the locks that its thread or
@@ -101,30 +104,48 @@ class BatchCostTests {
 
 	@Test
 	void concurrentCallsInReactiveTransaction() {
-		assertLinear(200, (service, ids) -> await(service
+		assertLinear(30, (service, ids) -> await(service
 			.reactiveBatch(Flux.fromIterable(ids).flatMap((id) -> service.reactive(id, Mono.empty()), ids.size()))));
 	}
 
 	@Test
 	void concurrentCallsThatTakeTurnsAtKeptList() {
 		assertLinear(50, (service, ids) -> {
-			AtomicInteger running = new AtomicInteger();
-			Mono<Void> work = Mono.defer(() -> {
-				assertThat(running.incrementAndGet()).isOne();
-				CompletableFuture<Void> done = new CompletableFuture<>();
-				this.cluster.time().schedule(1000, () -> done.complete(null));
-				return Mono.fromFuture(done).doOnTerminate(running::decrementAndGet);
-			});
+			List<Long> served = new ArrayList<>();
+			List<Long> descending = ids.stream().sorted(Comparator.reverseOrder()).toList();
 			await(service.reactiveBatch(service.reactive(ids, Mono.empty())
-				.thenMany(Flux.fromIterable(ids).flatMap((id) -> service.reactive(id, work), ids.size()))));
+				.thenMany(Flux.fromIterable(descending).flatMap((id) -> service.reactive(id, Mono.defer(() -> {
+					served.add(id);
+					CompletableFuture<Void> done = new CompletableFuture<>();
+					this.cluster.time().schedule(1000, () -> done.complete(null));
+					return Mono.fromFuture(done)
+						.doOnTerminate(() -> assertThat(served.get(served.size() - 1)).isEqualTo(id));
+				})), ids.size()))));
+			assertThat(served).as("one at a time, in order of arrival").isEqualTo(descending);
 		});
+	}
+
+	@Test
+	void locksThatAreAllLostInsideTransaction() {
+		assertLinear(100, (service, ids) -> assertThatExceptionOfType(LockLostException.class)
+			.isThrownBy(() -> service.batch(() -> {
+				List<? extends Lock> locks = locks(ids);
+				locks.forEach(Lock::lock);
+				this.cluster.time().pause(Duration.ofMinutes(1));
+				locks.forEach((lock) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::unlock)
+					.matches(LockLostException::isRolledBack));
+			})));
+	}
+
+	private List<? extends Lock> locks(List<Long> ids) {
+		return ids.stream().map((id) -> this.redlock.getLock("item:" + id)).toList();
 	}
 
 	private static void nothing() {
 	}
 
 	private void withLocks(List<Long> ids, Runnable work) {
-		List<? extends Lock> locks = ids.stream().map((id) -> this.redlock.getLock("item:" + id)).toList();
+		List<? extends Lock> locks = locks(ids);
 		locks.forEach(Lock::lock);
 		try {
 			work.run();

@@ -5,12 +5,18 @@
 
 package io.github.redlock.internal.transaction;
 
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -37,9 +43,19 @@ public final class KeptLocks {
 	@GuardedBy("this")
 	private final Map<TransactionLocks, Map<String, Set<DefaultLockHandle>>> transactions = new LinkedHashMap<>();
 
-	/** For each resource, the calls that wait for it, in order of arrival. */
+	/** For each resource, the calls that wait for it. */
 	@GuardedBy("this")
 	private final Map<String, Set<Waiter>> waiting = new HashMap<>();
+
+	/**
+	 * For each lock that has had waiters, those of all its resources, in order of
+	 * arrival.
+	 */
+	@GuardedBy("this")
+	private final Map<DefaultLockHandle, Deque<Waiter>> queues = new HashMap<>();
+
+	@GuardedBy("this")
+	private long arrivals;
 
 	KeptLocks() {
 	}
@@ -74,7 +90,9 @@ public final class KeptLocks {
 	/** End a transaction. See {@link TransactionLocks#drain()}. */
 	synchronized List<LockScope> drain(TransactionLocks transaction) {
 		this.transactions.remove(transaction);
-		return transaction.drain();
+		List<LockScope> scopes = transaction.drain();
+		scopes.forEach((scope) -> scope.locks().forEach(this.queues::remove));
+		return scopes;
 	}
 
 	private synchronized List<DefaultLockHandle> locksOf(LockClaim claim) {
@@ -112,7 +130,8 @@ public final class KeptLocks {
 			return CompletableFuture.completedFuture(reentered);
 		}
 		CompletableFuture<LockScope> entry = BoundedWait.acquireAsync(claim, this::hasOnlyKeptLock);
-		Waiter waiter = new Waiter(claim, entry);
+		Waiter waiter = new Waiter(claim, entry, this.arrivals++);
+		locksOf(claim).stream().map(this.queues::get).filter(Objects::nonNull).forEach((queue) -> queue.add(waiter));
 		for (String resource : claim.resources()) {
 			this.waiting.computeIfAbsent(resource, (key) -> new LinkedHashSet<>(2)).add(waiter);
 		}
@@ -139,22 +158,33 @@ public final class KeptLocks {
 		for (DefaultLockHandle lock : locksOf(ended)) {
 			boolean resumed = true;
 			// A waiter that has failed leaves the lock to the next one.
-			while (resumed && lock.isOnlyKept()) {
+			while (resumed && !this.waiting.isEmpty() && lock.isOnlyKept()) {
 				resumed = resumeFirstWaiter(lock);
 			}
 		}
 	}
 
 	private synchronized boolean resumeFirstWaiter(DefaultLockHandle lock) {
-		for (String resource : this.waiting.isEmpty() ? List.<String>of() : lock.resources()) {
-			for (Waiter waiter : this.waiting.getOrDefault(resource, Set.of())) {
-				if (!waiter.entry.isDone() && resume(waiter.claim, waiter.entry)) {
-					forget(waiter);
-					return true;
-				}
+		Iterator<Waiter> queue = this.queues.computeIfAbsent(lock, this::newQueue).iterator();
+		while (queue.hasNext()) {
+			Waiter waiter = queue.next();
+			if (waiter.resumed || waiter.entry.isDone()) {
+				queue.remove();
+			}
+			else if (resume(waiter.claim, waiter.entry)) {
+				waiter.resumed = true;
+				return true;
 			}
 		}
 		return false;
+	}
+
+	private synchronized Deque<Waiter> newQueue(DefaultLockHandle lock) {
+		Set<Waiter> waiters = new TreeSet<>(Comparator.comparingLong((waiter) -> waiter.arrival));
+		for (String resource : lock.resources()) {
+			waiters.addAll(this.waiting.getOrDefault(resource, Set.of()));
+		}
+		return new ArrayDeque<>(waiters);
 	}
 
 	private boolean resume(LockClaim claim, CompletableFuture<LockScope> entry) {
@@ -187,7 +217,12 @@ public final class KeptLocks {
 
 		private final CompletableFuture<LockScope> entry;
 
-		private Waiter(LockClaim claim, CompletableFuture<LockScope> entry) {
+		private final long arrival;
+
+		private boolean resumed;
+
+		private Waiter(LockClaim claim, CompletableFuture<LockScope> entry, long arrival) {
+			this.arrival = arrival;
 			this.claim = claim;
 			this.entry = entry;
 		}

@@ -29,6 +29,9 @@ final class TransactionLocks {
 
 	private boolean drained;
 
+	/** Whether {@link #recordLoss()} has found a loss since the last scope was added. */
+	private boolean lossRecorded;
+
 	/**
 	 * Keep a scope, unless a scope with the same locks, the same mode and the same effect
 	 * on the commit is already kept. A loop in one transaction can reenter a lock a
@@ -42,6 +45,7 @@ final class TransactionLocks {
 		}
 		this.kept.put(use, scope);
 		this.unmarked.add(scope);
+		this.lossRecorded = false;
 		return true;
 	}
 
@@ -96,6 +100,14 @@ final class TransactionLocks {
 			}
 		}
 		return null;
+	}
+
+	/**
+	 * Apply {@link #recordRollbackIfLost} to the kept scopes. After an outage, each
+	 * {@code unlock()} calls this method, so it does not repeat that work.
+	 */
+	synchronized void recordLoss() {
+		this.lossRecorded = this.lossRecorded || recordRollbackIfLost(scopes()) != null;
 	}
 
 	/** Record that a transaction under the given scopes is about to commit. */
