@@ -91,7 +91,8 @@ public final class AddressMistakes {
 		checkNumericHost(property, host);
 		if (!hasPort && isIpv6WithPort(host)) {
 			throw new RedlockConfigurationException(
-					property + " is an IPv6 address without brackets, so its last number could be the port.", BRACKETS);
+					property + " is an IPv6 address without brackets, so its last number could be the port.",
+					BRACKETS + " If the property is 'host', set 'port' instead.");
 		}
 		if (!isIpv6(host.replaceAll("[\\[\\]]", ""))) {
 			SEVERAL_COLONS.check(property, host);
