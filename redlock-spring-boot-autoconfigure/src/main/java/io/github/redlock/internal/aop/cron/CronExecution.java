@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.github.redlock.internal.core.event.LockObservation.Work;
 import io.github.redlock.internal.core.reservation.Reservations;
 import io.github.redlock.internal.core.reservation.ScheduledTime;
 import io.github.redlock.internal.scope.LockClaim;
@@ -185,19 +186,6 @@ public final class CronExecution {
 		SimpleTriggerContext context = new SimpleTriggerContext(this.clock);
 		context.update(after, after, after);
 		return Objects.requireNonNullElse(this.trigger.nextExecution(context), after.plus(NEVER));
-	}
-
-	/**
-	 * Work that runs within an execution.
-	 *
-	 * @param <T> the type of the result
-	 * @param <X> the type of the exception
-	 */
-	@FunctionalInterface
-	public interface Work<T extends @Nullable Object, X extends Throwable> {
-
-		T run() throws X;
-
 	}
 
 }
