@@ -119,6 +119,9 @@ public interface DistributedSemaphore {
 	/**
 	 * Return the number of unused permits, for monitoring. This method queries the nodes,
 	 * and the result can be out of date immediately.
+	 * <p>
+	 * It reads all holders from Redis, with one round trip for each 1,000, so do not call
+	 * it for each request.
 	 * @return the number of permits that no instance holds; 0 while the resource is
 	 * locked exclusively or for reading
 	 * @throws RedlockException if no quorum of nodes responds
