@@ -162,6 +162,12 @@ final class Pipeline {
 	/**
 	 * Move the releases among the next calls to the head of the queue. A release never
 	 * overtakes a call with which it shares a key.
+	 * <p>
+	 * Calls without a common key give the same results in either order. Suppose that the
+	 * queue contains "acquire {@code a}", "release {@code a}" and "release {@code b}".
+	 * The release of {@code b} is sent first. The release of {@code a} stays behind the
+	 * acquisition, because it would otherwise find nothing to delete, and the key would
+	 * remain until it expires.
 	 */
 	private void advanceReleases() {
 		List<ScriptCall> releases = new ArrayList<>();

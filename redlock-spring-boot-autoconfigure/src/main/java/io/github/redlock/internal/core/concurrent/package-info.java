@@ -4,7 +4,8 @@
  */
 
 /**
- * Clocks, timers, threads and executors.
+ * The clock and its timers ({@code TimeSource}), and the relay, the callback pools and
+ * the parking of callers ({@code Threads}).
  */
 @NullMarked
 package io.github.redlock.internal.core.concurrent;

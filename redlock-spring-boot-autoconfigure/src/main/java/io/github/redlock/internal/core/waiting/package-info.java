@@ -4,7 +4,8 @@
  */
 
 /**
- * Waiting for a lock: the queues in this process, handoffs and the retry policy.
+ * Waiting for a lock: the queues in this process, handoffs, the retry policy, and the
+ * sharing of one read lock among local readers.
  */
 @NullMarked
 package io.github.redlock.internal.core.waiting;
