@@ -95,7 +95,7 @@ public interface DistributedReentrantLock extends Lock {
 	 * thread's lock. Reentering the lock does not change the token.
 	 * @return a positive number below 2^53
 	 * @throws IllegalMonitorStateException if the current thread has not locked this lock
-	 * @throws IllegalStateException if this is a read lock or a semaphore permit
+	 * @throws IllegalStateException if this is a read lock or one of several permits
 	 */
 	long fencingToken();
 
