@@ -9,8 +9,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-import javax.sql.DataSource;
-
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus;
 import io.github.redlock.sample.ShowRepository;
@@ -22,16 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.simple.JdbcClient;
-import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
-import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
-import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -43,7 +35,7 @@ import static org.mockito.Mockito.mock;
  */
 class SaleScenarioTests {
 
-	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+	private final AnnotationConfigApplicationContext context = DemoDatabase.start();
 
 	private final RedlockStatus status = mock();
 
@@ -57,9 +49,6 @@ class SaleScenarioTests {
 
 	@BeforeEach
 	void start() {
-		TestPropertyValues.of("sample.demo.enabled=true").applyTo(this.context);
-		this.context.register(Database.class);
-		this.context.refresh();
 		this.sales = this.context.getBean(SaleRepository.class);
 		this.repository = this.context.getBean(DemoRepository.class);
 		Redlock redlock = mock();
@@ -149,6 +138,29 @@ class SaleScenarioTests {
 	}
 
 	@Test
+	void instanceCountsAsStoppedAfterFiveSecondsOfSilence() {
+		Sale sale = start(true, 2);
+		this.sales.setOutcome(sale, 1, Outcome.SOLD_OUT);
+		// H2 keeps the current time constant within a transaction.
+		new TransactionTemplate(this.context.getBean(JdbcTransactionManager.class)).executeWithoutResult((status) -> {
+			setLastSeen("b", 4);
+			this.scenario.advance("a");
+			assertThat(current().sale().running()).isTrue();
+			setLastSeen("b", 6);
+			this.scenario.advance("a");
+			assertThat(current().result().text()).endsWith("their instance stopped: 1.");
+			assertThat(this.repository.findInstances()).extracting(InstanceView::id).doesNotContain("b");
+		});
+	}
+
+	private void setLastSeen(String instance, int secondsAgo) {
+		this.context.getBean(JdbcClient.class)
+			.sql("UPDATE demo_instance SET last_seen = DATEADD(SECOND, ?, CURRENT_TIMESTAMP) WHERE id = ?")
+			.params(-secondsAgo, instance)
+			.update();
+	}
+
+	@Test
 	void saleEndsIfBuyerNeverStoresItsOutcome() {
 		this.sales.add(new Sale("gala-1", true, Instant.now().minusSeconds(121), null, true), 1,
 				this.repository.findInstances());
@@ -174,31 +186,6 @@ class SaleScenarioTests {
 		assertThatExceptionOfType(DemoConflictException.class).isThrownBy(() -> start(false, 1))
 			.withMessageContaining("already running");
 		assertThat(this.sales.findViews()).extracting((view) -> view.show().sold()).containsExactly(0, 1);
-	}
-
-	/** Has no {@code @Configuration}, so that the application's scan ignores it. */
-	@EnableTransactionManagement
-	@Import({ SaleRepository.class, DemoRepository.class, ShowRepository.class })
-	static class Database {
-
-		@Bean
-		EmbeddedDatabase dataSource() {
-			return new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2)
-				.generateUniqueName(true)
-				.addScripts("schema.sql", "demo.sql")
-				.build();
-		}
-
-		@Bean
-		JdbcClient jdbcClient(DataSource dataSource) {
-			return JdbcClient.create(dataSource);
-		}
-
-		@Bean
-		JdbcTransactionManager transactionManager(DataSource dataSource) {
-			return new JdbcTransactionManager(dataSource);
-		}
-
 	}
 
 }
