@@ -93,8 +93,7 @@ class FencingScenario {
 
 	/**
 	 * Start the scenario in the background.
-	 * @throws DemoConflictException if the scenario is already running on any instance,
-	 * or if no quorum is available
+	 * @throws DemoConflictException if the scenario did not start
 	 */
 	void start() {
 		try {
@@ -102,13 +101,23 @@ class FencingScenario {
 			this.executor.run("client-a", () -> run(lock));
 		}
 		catch (LockContentionException ex) {
-			throw new DemoConflictException("The fencing scenario is already running. Wait for it to finish.");
+			throw refuse("another caller holds the lock " + SCENARIO_RESOURCE + ". Try again when it is free.");
 		}
 		catch (NoQuorumException ex) {
-			String text = "The scenario did not start: too few nodes are available for a quorum.";
-			this.repository.saveFencingProgress(this.instance.id(), NOT_STARTED.fail(text));
-			throw new DemoConflictException(text);
+			throw refuse("too few nodes are available for a quorum.");
 		}
+	}
+
+	/**
+	 * Replace the previous result with the reason, unless a scenario is running.
+	 */
+	private DemoConflictException refuse(String reason) {
+		if (this.repository.findFencingProgress().filter(ScenarioProgress::running).isPresent()) {
+			return new DemoConflictException("The fencing scenario is already running. Wait for it to finish.");
+		}
+		String text = "The scenario did not start: " + reason;
+		this.repository.saveFencingProgress(this.instance.id(), NOT_STARTED.fail(text));
+		return new DemoConflictException(text);
 	}
 
 	private void run(LockHandle scenarioLock) {
@@ -121,7 +130,10 @@ class FencingScenario {
 			Thread.currentThread().interrupt();
 		}
 		catch (RuntimeException ex) {
-			update((current) -> current.fail("Scenario failed: " + ex.getMessage()));
+			// A stop interrupts the acquisition. The other instances report the stop.
+			if (!this.executor.isStopped()) {
+				update((current) -> current.fail("Scenario failed: " + ex.getMessage()));
+			}
 		}
 		finally {
 			scenarioLock.release();

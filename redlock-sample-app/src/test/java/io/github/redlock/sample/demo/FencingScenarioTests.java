@@ -1,0 +1,131 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.sample.demo;
+
+import java.util.List;
+import java.util.Map;
+
+import io.github.redlock.LockContentionException;
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.LockNotAcquiredException.Reason;
+import io.github.redlock.LockOptions;
+import io.github.redlock.NoQuorumException;
+import io.github.redlock.Redlock;
+import io.github.redlock.sample.demo.ScenarioProgress.Step;
+import io.github.redlock.sample.demo.ScenarioProgress.StepState;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willThrow;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.timeout;
+
+/**
+ * Tests the stored progress of a fencing scenario that cannot start or finish.
+ */
+class FencingScenarioTests {
+
+	private static final String SCENARIO_LOCK = "demo:fencing";
+
+	private static final String SHOW_LOCK = "show:premiere";
+
+	private static final ScenarioProgress RUNNING = FencingScenario.NOT_STARTED.start();
+
+	private final AnnotationConfigApplicationContext context = DemoDatabase.start();
+
+	private final DemoRepository repository = this.context.getBean(DemoRepository.class);
+
+	private final Redlock redlock = mock();
+
+	private final DemoExecutor executor = new DemoExecutor();
+
+	private FencingScenario scenario;
+
+	@BeforeEach
+	void start() {
+		LocalInstance instance = mock();
+		given(instance.id()).willReturn("a");
+		this.scenario = new FencingScenario(this.redlock, mock(), this.repository, mock(), this.executor, instance,
+				new EventLog());
+		this.repository.saveInstance(new InstanceView("a", "a", 0, false, false, 2, List.of(), Map.of()));
+	}
+
+	@AfterEach
+	void stop() {
+		this.executor.stop();
+		this.context.close();
+	}
+
+	@Test
+	void failureReplacesPreviousResultIfAnotherCallerHoldsLockOfScenario() {
+		this.repository.saveFencingProgress("a", RUNNING.withStep(6, "Rejected", StepState.REJECTED).finish());
+		assertStartFails(LockContentionException.forResource(SCENARIO_LOCK), "holds the lock demo:fencing");
+		assertThat(progress().steps()).extracting(Step::state)
+			.contains(StepState.FAILED)
+			.doesNotContain(StepState.REJECTED);
+		assertThat(firstStep()).contains("did not start", SCENARIO_LOCK);
+	}
+
+	@Test
+	void refusedStartLeavesRunningScenarioAlone() {
+		this.repository.saveFencingProgress("a", RUNNING);
+		assertStartFails(LockContentionException.forResource(SCENARIO_LOCK), "already running");
+		assertStartFails(NoQuorumException.forResource(SCENARIO_LOCK), "already running");
+		assertThat(progress()).isEqualTo(RUNNING);
+	}
+
+	@Test
+	void stopDuringAcquisitionIsReportedAsStop() {
+		given(this.redlock.acquire(eq(SHOW_LOCK), any(LockOptions.class))).willAnswer((call) -> {
+			this.executor.stop();
+			throw LockNotAcquiredException.of(List.of(SHOW_LOCK), Reason.INTERRUPTED, List.of(), "Interrupted", null,
+					null);
+		});
+		runScenario();
+		this.repository.deleteInstance("a");
+		assertThat(firstStep()).isEqualTo("The instance that ran the scenario has stopped.");
+	}
+
+	@Test
+	void failedAcquisitionIsReportedAsFailure() {
+		given(this.redlock.acquire(eq(SHOW_LOCK), any(LockOptions.class)))
+			.willThrow(NoQuorumException.forResource(SHOW_LOCK));
+		runScenario();
+		assertThat(firstStep()).startsWith("Scenario failed: ");
+	}
+
+	private void assertStartFails(LockNotAcquiredException cause, String message) {
+		willThrow(cause).given(this.redlock).acquire(eq(SCENARIO_LOCK), any(LockOptions.class));
+		assertThatExceptionOfType(DemoConflictException.class).isThrownBy(this.scenario::start)
+			.withMessageContaining(message);
+	}
+
+	private void runScenario() {
+		LockHandle lock = mock();
+		given(this.redlock.acquire(eq(SCENARIO_LOCK), any(LockOptions.class))).willReturn(lock);
+		this.scenario.start();
+		then(lock).should(timeout(30_000)).release();
+	}
+
+	private ScenarioProgress progress() {
+		return this.repository.findFencingProgress().orElseThrow();
+	}
+
+	private String firstStep() {
+		return progress().steps().get(0).text();
+	}
+
+}
