@@ -14,7 +14,7 @@ import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /**
- * Sets the Content Security Policy of the demo page.
+ * Sets the Content Security Policy of the demo page, and protects its shows.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnDemo
@@ -34,6 +34,7 @@ class DemoWebConfiguration implements WebMvcConfigurer {
 			}
 
 		});
+		registry.addInterceptor(new DemoShowInterceptor()).addPathPatterns("/shows/**");
 	}
 
 }

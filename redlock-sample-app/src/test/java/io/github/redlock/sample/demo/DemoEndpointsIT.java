@@ -54,8 +54,13 @@ class DemoEndpointsIT {
 
 	private HttpResponse<String> post(ConfigurableApplicationContext shop, String path, String... headers)
 			throws IOException, InterruptedException {
-		HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(ShopInstances.address(shop) + "demo/" + path))
-			.POST(HttpRequest.BodyPublishers.noBody());
+		return send(shop, "POST", "demo/" + path, headers);
+	}
+
+	private HttpResponse<String> send(ConfigurableApplicationContext shop, String method, String path,
+			String... headers) throws IOException, InterruptedException {
+		HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(ShopInstances.address(shop) + path))
+			.method(method, HttpRequest.BodyPublishers.noBody());
 		if (headers.length > 0) {
 			request.headers(headers);
 		}
@@ -88,6 +93,25 @@ class DemoEndpointsIT {
 			.POST(HttpRequest.BodyPublishers.noBody())
 			.build();
 		assertThat(this.http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode()).isEqualTo(status);
+	}
+
+	@Test
+	void restApiCannotChangeShowsOfDemoPage() throws Exception {
+		SaleRepository sales = shops.first().getBean(SaleRepository.class);
+		assertThat(post(shops.first(), "sales?buyers=2").statusCode()).isEqualTo(202);
+		await().atMost(Duration.ofSeconds(60)).until(() -> sales.findRunning().isEmpty());
+		List<SaleView> before = sales.findViews();
+		for (String show : List.of(before.get(0).show().name(), FencingScenario.SHOW)) {
+			for (String path : List.of(show + "/tickets", show + "/rush?buyers=1", show + "/seats?to=opera&count=1",
+					"opera/seats?count=1&to=" + show)) {
+				HttpResponse<String> response = send(shops.second(), "POST", "shows/" + path);
+				assertThat(response.statusCode()).as(path).isEqualTo(400);
+				assertThat(response.body()).contains("'" + show + "' belongs to the demo page");
+			}
+			assertThat(send(shops.second(), "GET", "shows/" + show).statusCode()).isEqualTo(200);
+		}
+		assertThat(sales.findViews()).isEqualTo(before);
+		assertThat(send(shops.second(), "POST", "shows/matinee/seats?to=opera&count=1").statusCode()).isEqualTo(200);
 	}
 
 	@Test
