@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import io.github.redlock.LockInfo;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
+import io.github.redlock.RedlockStatus;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,18 +56,19 @@ class LockMonitor {
 
 	LocksView view() {
 		Map<String, Integer> localWaiters = new TreeMap<>();
-		this.redlock.status()
-			.waiting()
+		RedlockStatus status = this.redlock.status();
+		status.waiting()
 			.forEach((waiter) -> waiter.resources()
 				.forEach((resource) -> localWaiters.merge(resource, 1, Integer::sum)));
-		return new LocksView(this.held, localWaiters);
+		// A query waits for paused nodes, and the last list is outdated in the meantime.
+		return new LocksView((status.availableNodes() >= status.quorum()) ? this.held : null, localWaiters);
 	}
 
 	/**
 	 * The data that the demo page shows in its list of held locks.
 	 *
 	 * @param held the locks held by all instances, or {@code null} if the last query
-	 * failed
+	 * failed or no quorum is available
 	 * @param localWaiters the number of waiting callers on this instance, keyed by
 	 * resource
 	 */
