@@ -130,6 +130,27 @@ class DemoPageIT extends AbstractBrowserIT {
 	}
 
 	@Test
+	void secondClickIsIgnoredEvenIfResponseHasArrived() {
+		String flush = button(2, "flush");
+		// Hold back the timer that ends the double click.
+		this.page.evaluate("""
+				window.held = [];
+				const schedule = window.setTimeout;
+				window.setTimeout = (task, millis) => millis >= 500 && millis < 1000
+					? void window.held.push(task) : schedule(task, millis)""");
+		this.page.click(flush);
+		waitFor(this.page, containsText("#toast", "Flush requested"));
+		// Each update of the page restores the class and enables the buttons.
+		this.page.evaluate("document.body.classList.remove('live')");
+		waitFor(this.page, "document.body.classList.contains('live')");
+		assertThat(this.page.isTrue(isEnabled(flush))).as("enabled during a double click").isFalse();
+		this.page.click(flush);
+		this.page.evaluate("window.held.forEach((task) => task())");
+		waitFor(this.page, isEnabled(flush));
+		assertThat(this.page.requests()).filteredOn((url) -> url.endsWith("/flush")).hasSize(1);
+	}
+
+	@Test
 	void saysThatListOfLocksIsIncompleteAndShowsNamesAsText() {
 		assertThat(this.page.text("#locks-more")).isEmpty();
 		Redlock redlock = shops.first().getBean(Redlock.class);
