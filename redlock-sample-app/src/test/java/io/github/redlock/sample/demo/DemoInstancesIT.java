@@ -32,9 +32,11 @@ class DemoInstancesIT extends AbstractBrowserIT {
 	@Test
 	void instancesShareSale() {
 		runSaleWithLock();
-		// An even split gives 50 each. The margin is for a slow machine.
-		assertThat(Integer.parseInt(statistic("Sold by port " + ShopInstances.port(shops.first()), 1))).isBetween(10,
-				90);
+		// The split depends on when each instance finds the sale. Neither can sell every
+		// seat, because one of its 100 buyers pauses and gets no ticket.
+		int first = count("Sold by port " + ShopInstances.port(shops.first()));
+		assertThat(first).isBetween(1, 99);
+		assertThat(count("Sold by port " + ShopInstances.port(shops.second()))).isEqualTo(100 - first);
 	}
 
 	@Test
@@ -60,7 +62,8 @@ class DemoInstancesIT extends AbstractBrowserIT {
 		click(this.page, "#sale-locked");
 		waitFor(this.page, containsText("#result", "100 of 100 seats sold with no overselling."));
 		assertSameFigures(other);
-		assertThat(statistic("Sold-out responses", 1)).isEqualTo("98");
+		// A buyer that would pause finds the show sold out if its instance is late.
+		assertThat(count("Sold-out responses") + count("Stale writes rejected")).isEqualTo(100);
 	}
 
 	@Test
@@ -70,7 +73,7 @@ class DemoInstancesIT extends AbstractBrowserIT {
 		gate.open();
 		waitFor(this.page, containsText("#result", "not served because their instance stopped"));
 		// Up to 20 buyers passed the gate, and one more may have paused.
-		assertThat(Integer.parseInt(statistic("Buyers not served", 1))).isBetween(79, 100);
+		assertThat(count("Buyers not served")).isBetween(79, 100);
 		assertThat(this.page.text("#result.warning")).endsWith(statistic("Buyers not served", 1) + ".");
 	}
 
@@ -86,6 +89,10 @@ class DemoInstancesIT extends AbstractBrowserIT {
 		gate.open();
 		waitFor(this.page, containsText("#result", "not served") + " && " + isEnabled("#sale-locked"));
 		waitFor(this.page, containsText("#steps", "The instance that ran the scenario has stopped."));
+	}
+
+	private int count(String name) {
+		return Integer.parseInt(statistic(name, 1));
 	}
 
 	private void restartFirstInstance(Browser.Page other) {
