@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -91,7 +90,11 @@ public final class KeptLocks {
 	synchronized List<LockScope> drain(TransactionLocks transaction) {
 		this.transactions.remove(transaction);
 		List<LockScope> scopes = transaction.drain();
-		scopes.forEach((scope) -> scope.locks().forEach(this.queues::remove));
+		for (LockScope scope : scopes) {
+			for (DefaultLockHandle lock : scope.locks()) {
+				this.queues.remove(lock);
+			}
+		}
 		return scopes;
 	}
 
@@ -131,7 +134,12 @@ public final class KeptLocks {
 		}
 		CompletableFuture<LockScope> entry = BoundedWait.acquireAsync(claim, this::hasOnlyKeptLock);
 		Waiter waiter = new Waiter(claim, entry, this.arrivals++);
-		locksOf(claim).stream().map(this.queues::get).filter(Objects::nonNull).forEach((queue) -> queue.add(waiter));
+		for (DefaultLockHandle lock : locksOf(claim)) {
+			Deque<Waiter> queue = this.queues.get(lock);
+			if (queue != null) {
+				queue.add(waiter);
+			}
+		}
 		for (String resource : claim.resources()) {
 			this.waiting.computeIfAbsent(resource, (key) -> new LinkedHashSet<>(2)).add(waiter);
 		}
