@@ -10,6 +10,7 @@ import io.github.redlock.annotation.DistributedLock;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.core.StringRedisTemplate;
@@ -53,7 +54,7 @@ class WebChecks extends Checks {
 		returns("second node set", "second", this.work::inSecondSet);
 		returns("Mono", "seat:7", () -> this.reservations.reserve("7").block());
 		returns("#entity.id", "account:1", () -> this.work.withEntity(this.accounts.findById(1L).orElseThrow()));
-		returns("stale entity is updated", 2, () -> updateEarlierEntity(true));
+		returns("stale entity is rejected", true, this::rejectsEarlierEntity);
 		returns("unchanged entity is accepted", 1, () -> updateEarlierEntity(false));
 	}
 
@@ -70,6 +71,16 @@ class WebChecks extends Checks {
 		}
 		finally {
 			factory.destroy();
+		}
+	}
+
+	private boolean rejectsEarlierEntity() {
+		try {
+			updateEarlierEntity(true);
+			return false;
+		}
+		catch (OptimisticLockingFailureException ex) {
+			return true;
 		}
 	}
 

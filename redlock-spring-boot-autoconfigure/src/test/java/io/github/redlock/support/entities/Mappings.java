@@ -173,8 +173,7 @@ public final class Mappings {
 		public void change(String attribute, int number, EntityManager entities) {
 			switch (attribute) {
 				case "amount" -> this.amount += number;
-				// The column has fewer digits.
-				case "price" -> this.price = this.price.add(new BigDecimal("0.555"));
+				case "price" -> this.price = this.price.add(new BigDecimal("0.55"));
 				case "place" -> this.place = ((this.place != null) ? this.place : new Place()).move(number, entities);
 				case "friend" -> this.friend = next(this.friend, entities);
 				case "bag" -> this.bag.add(number + this.bag.size());

@@ -39,9 +39,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * Compares what generated programs read and store with and without open-in-view. The
- * compatibility tests run this contract with each version of Hibernate. The system
- * properties {@code views.seed} and {@code views.count} select other programs.
+ * Compares what generated programs read and store with and without open-in-view, after a
+ * rival has changed their row. The compatibility tests run this contract with each
+ * version of Hibernate. The system properties {@code views.seed} and {@code views.count}
+ * select other programs.
  */
 public abstract class OpenInViewContract {
 
@@ -52,7 +53,7 @@ public abstract class OpenInViewContract {
 
 	@ParameterizedTest(name = "enhanced = {0}")
 	@ValueSource(booleans = { false, true })
-	void lockedCodeSeesSameDataAsWithoutOpenInView(boolean enhanced) {
+	void lockedCodeSeesSameDataAsWithoutOpenInViewOrFails(boolean enhanced) {
 		ClassLoader loader = enhanced ? new EnhancingLoader() : Mappings.class.getClassLoader();
 		new ApplicationContextRunner().withClassLoader(loader)
 			.withConfiguration(
@@ -75,7 +76,7 @@ public abstract class OpenInViewContract {
 	private static void compare(Program program, Requests requests) {
 		List<String> outcome = new ArrayList<>();
 		Throwable failure = catchThrowable(() -> outcome.addAll(requests.withView(program)));
-		if (program.conflicts()) {
+		if (program.conflicts() || (failure != null && !program.succeeds())) {
 			assertThat(failure).as("%s, which gave %s", program, outcome)
 				.isInstanceOf(OptimisticLockingFailureException.class)
 				.hasMessageContaining("was loaded before the lock");

@@ -7,8 +7,7 @@ package io.github.redlock.support.entities;
 
 import java.util.List;
 import java.util.Random;
-
-import jakarta.persistence.PostLoad;
+import java.util.Set;
 
 import org.springframework.beans.BeanUtils;
 
@@ -29,6 +28,8 @@ import org.springframework.beans.BeanUtils;
  */
 record Program(Class<?> mapping, List<String> history, Start start, List<String> touched, String early,
 		List<String> rival, Form form, boolean filtered, boolean query, List<String> locked) {
+
+	private static final Set<String> PLAIN = Set.of("amount", "price", "extra", "text");
 
 	static Program generate(Class<?> mapping, Random random) {
 		List<String> all = ((Row) BeanUtils.instantiateClass(mapping)).attributes();
@@ -57,6 +58,16 @@ record Program(Class<?> mapping, List<String> history, Start start, List<String>
 	 */
 	boolean conflicts() {
 		return this.start == Start.PENDING_CHANGE && this.rival.contains(this.early);
+	}
+
+	/**
+	 * Return whether the call must succeed, because the rival has changed nothing, or
+	 * only what a lock outside a transaction copies.
+	 */
+	boolean succeeds() {
+		boolean copies = this.form != Form.INSIDE_TRANSACTION && this.form != Form.HANDLE
+				&& !this.mapping.getName().equals(Mappings.Derived.class.getName());
+		return this.rival.isEmpty() || (copies && !conflicts() && PLAIN.containsAll(this.rival));
 	}
 
 	/** Hibernate writes a value without {@code equals} at each flush. */

@@ -62,7 +62,7 @@ class FencingCostIT {
 			proxy.addAdvice((MethodInterceptor) (call) -> {
 				String text = (call.getArguments().length > 0 && call.getArguments()[0] instanceof String first) ? first
 						: sql;
-				if (call.getMethod().getName().startsWith("execute")) {
+				if (call.getMethod().getName().matches("execute.*|setSavepoint|rollback")) {
 					this.statements.add(text);
 				}
 				Object result = call.proceed();

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -336,14 +336,19 @@ class JpaIT {
 		}
 
 		@Test
-		void updatesEntityInCallersTransaction() {
+		void rejectsChangedEntityInCallersTransaction() {
 			// Start without a snapshot, which would hide the change.
 			inView((entities) -> {
 				item();
 				sellElsewhere();
-				stock().transaction(shop()::buy);
+				assertOutdated(() -> stock().transaction(shop()::buy));
 			});
-			assertThat(sold()).isEqualTo(2);
+			assertThat(sold()).isOne();
+		}
+
+		private static void assertOutdated(Runnable call) {
+			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(call::run)
+				.withMessageContaining("was loaded before the lock");
 		}
 
 		@Test
@@ -364,7 +369,7 @@ class JpaIT {
 		}
 
 		@Test
-		void updatesEntityThatWasLoadedUnderEarlierKeptLocks() {
+		void rejectsEntityThatWasLoadedUnderEarlierKeptLocks() {
 			inView((entities) -> {
 				Lock first = this.redlock.getLock("first");
 				first.lock();
@@ -373,13 +378,13 @@ class JpaIT {
 				// Load before the transaction, whose snapshot would hide the change.
 				item();
 				sellElsewhere();
-				stock().transaction(() -> {
+				assertOutdated(() -> stock().transaction(() -> {
 					second.unlock();
 					first.unlock();
 					shop().buy();
-				});
+				}));
 			});
-			assertThat(sold()).isEqualTo(2);
+			assertThat(sold()).isOne();
 		}
 
 		@Test
@@ -432,15 +437,27 @@ class JpaIT {
 		}
 
 		@ParameterizedTest
-		@ValueSource(strings = { "amount = 1.02", "code = 'B'", "item_id = 1", "created = '2026-01-01 00:00:02'" })
-		void keepsChangeOfAnyAttribute(String change) {
+		@CsvSource(quoteCharacter = '"', textBlock = """
+				code = 'B',                      1
+				created = '2026-01-01 00:00:02', 1
+				amount = 1.02,                   0
+				item_id = 1,                     0
+				""")
+		void copiesPlainValueAndFailsForAnyOther(String change, int reminders) {
 			this.context.getBean(Invoices.class).save(new Invoice());
 			inView((entities) -> {
 				Invoice invoice = entities.find(Invoice.class, 1L);
 				this.admin.execute("UPDATE invoice SET " + change);
-				stock().locked(() -> invoice.reminders++);
+				Runnable call = () -> stock().locked(() -> invoice.reminders++);
+				if (reminders > 0) {
+					call.run();
+				}
+				else {
+					assertOutdated(call);
+				}
 			});
-			assertThat(this.admin.queryForList("SELECT id FROM invoice WHERE reminders = 1 AND " + change)).hasSize(1);
+			assertThat(this.admin.queryForList("SELECT reminders FROM invoice WHERE " + change, Integer.class))
+				.containsExactly(reminders);
 		}
 
 		@Test
@@ -449,10 +466,10 @@ class JpaIT {
 				Line line = new Line();
 				stock().transaction(() -> entities.persist(line));
 				stock().locked(() -> line.quantity++);
-				this.admin.execute("UPDATE line SET amount = 2");
+				this.admin.execute("UPDATE line SET quantity = 5");
 				stock().locked(() -> line.quantity++);
 			});
-			assertThat(this.admin.queryForList("SELECT * FROM line WHERE quantity = 2 AND amount = 2")).hasSize(1);
+			assertThat(this.admin.queryForObject("SELECT quantity FROM line", Long.class)).isEqualTo(6);
 		}
 
 		@Test
@@ -468,18 +485,18 @@ class JpaIT {
 		}
 
 		@Test
-		void updatesEntityAfterPartialUpdateBeforeLock() {
+		void rejectsChangedEntityAfterPartialUpdateBeforeLock() {
 			inView((entities) -> {
 				Shipment shipment = new Shipment();
 				stock().transaction(() -> entities.persist(shipment));
 				this.admin.execute("UPDATE shipment SET parcels = 1");
-				stock().transaction(() -> {
+				assertOutdated(() -> stock().transaction(() -> {
 					shipment.status = "packed";
 					entities.flush();
 					stock().locked(() -> shipment.parcels++);
-				});
+				}));
 			});
-			assertThat(this.admin.queryForObject("SELECT parcels FROM shipment", Long.class)).isEqualTo(2);
+			assertThat(this.admin.queryForObject("SELECT parcels FROM shipment", Long.class)).isOne();
 		}
 
 		@Test

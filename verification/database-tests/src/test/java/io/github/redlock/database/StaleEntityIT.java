@@ -10,8 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -36,6 +36,7 @@ import jakarta.persistence.OrderBy;
 import jakarta.persistence.PostLoad;
 import jakarta.persistence.PreUpdate;
 import jakarta.persistence.SecondaryTable;
+import jakarta.persistence.Table;
 import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
 import org.hibernate.Hibernate;
@@ -45,7 +46,6 @@ import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Fetch;
 import org.hibernate.annotations.FetchMode;
 import org.hibernate.annotations.Immutable;
-import org.hibernate.annotations.SortNatural;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
@@ -67,6 +67,7 @@ import org.springframework.data.jpa.repository.Modifying;
 import org.springframework.data.jpa.repository.Query;
 import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -76,10 +77,11 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Named.named;
 
 /**
- * Tests that a lock brings older entities up to date, fails where it cannot, and leaves
- * correct code alone. A second connection plays the previous holder. Transactions read
- * committed data, so that the fencing table finds no conflict. {@code OpenInViewTests}
- * covers the mappings with generated programs.
+ * Tests that a lock outside a transaction brings older entities up to date, that one
+ * inside a transaction rejects them, and that both leave correct code alone. A second
+ * connection plays the previous holder. Transactions read committed data, so that the
+ * fencing table finds no conflict. {@code OpenInViewTests} covers the mappings with
+ * generated programs.
  */
 class StaleEntityIT {
 
@@ -106,24 +108,32 @@ class StaleEntityIT {
 		long balance;
 
 		@Transient
-		List<String> events;
-
-		@Transient
 		int updates;
 
 		@Transient
 		Runnable beforeUpdate = () -> {
 		};
 
-		@PostLoad
-		void loaded() {
-			this.events = new ArrayList<>();
-		}
-
 		@PreUpdate
 		void updating() {
 			this.updates++;
 			this.beforeUpdate.run();
+		}
+
+	}
+
+	/** Records each access. */
+	@Entity(name = "visited")
+	@Table(name = "rate")
+	static class Visited extends Identified {
+
+		private static final AtomicInteger LOADS = new AtomicInteger();
+
+		long amount;
+
+		@PostLoad
+		void loaded() {
+			LOADS.incrementAndGet();
 		}
 
 	}
@@ -143,10 +153,6 @@ class StaleEntityIT {
 		@Fetch(FetchMode.SUBSELECT)
 		List<Position> positions = new ArrayList<>();
 
-		@OneToMany(mappedBy = "purchase")
-		@SortNatural
-		SortedSet<Position> byQuantity = new TreeSet<>();
-
 		void add(long id) {
 			Position position = new Position();
 			position.id = id;
@@ -157,7 +163,7 @@ class StaleEntityIT {
 	}
 
 	@Entity(name = "purchase_position")
-	static class Position implements Comparable<Position> {
+	static class Position {
 
 		@Id
 		long id;
@@ -166,11 +172,6 @@ class StaleEntityIT {
 		Purchase purchase;
 
 		int quantity;
-
-		@Override
-		public int compareTo(Position other) {
-			return Integer.compare(this.quantity, other.quantity);
-		}
 
 	}
 
@@ -347,55 +348,120 @@ class StaleEntityIT {
 				purchase();
 				other("UPDATE purchase SET total = 10");
 				lock(() -> purchase().total++);
-			})), named("loaded in the caller's transaction", inTransaction(() -> {
-				account(1);
+			})), named("two locked calls in a request", inRequest(() -> {
+				deposit(1);
 				otherAdds10();
 				deposit(1);
-			})), named("loaded in a job that has its own lock",
-					() -> this.redlock.run("job", (job) -> transaction(() -> {
-						account(1);
-						otherAdds10();
-						deposit(1);
-					}))), named("two locked calls in a request", inRequest(() -> {
-						deposit(1);
-						otherAdds10();
-						deposit(1);
-					})), named("second locked call sets another column", inRequest(() -> {
-						deposit(1);
-						otherAdds10();
-						lock(() -> account(1).name = "new");
-					})), named("second locked call in a transaction", inTransaction(() -> {
-						account(1);
-						deposit(2);
-						otherAdds10();
-						deposit(1);
-					})), named("controller changed another column", inRequest(() -> {
-						account(1).name = "new";
-						otherAdds10();
-						deposit(1);
-					})), named("controller changed another entity", inRequest(() -> {
-						account(1);
-						account(2).name = "new";
-						otherAdds10();
-						deposit(1);
-					})), named("150 entities in the context", inRequest(() -> {
-						addAccounts(150);
-						accounts().findAll();
-						otherAdds10();
-						deposit(1);
-					})), named("findById and save without a transaction", inRequest(() -> {
-						account(1);
-						otherAdds10();
-						lockOnly(() -> incrementAndSave(account(1)));
-					})), named("argument and save without a transaction", inRequest(() -> {
-						Account account = account(1);
-						otherAdds10();
-						lockOnly(() -> incrementAndSave(account));
-					})), named("column of the updated secondary table", inRequest(() -> {
-						Member member = member();
-						other("UPDATE profile SET visits = 1");
-						lock(() -> member.motto = "new");
-					})));
+			})), named("second locked call sets another column", inRequest(() -> {
+				deposit(1);
+				otherAdds10();
+				lock(() -> account(1).name = "new");
+			})), named("controller changed another column", inRequest(() -> {
+				account(1).name = "new";
+				otherAdds10();
+				deposit(1);
+			})), named("controller changed another entity", inRequest(() -> {
+				account(1);
+				account(2).name = "new";
+				otherAdds10();
+				deposit(1);
+			})), named("150 entities in the context", inRequest(() -> {
+				addAccounts(150);
+				accounts().findAll();
+				otherAdds10();
+				deposit(1);
+			})), named("findById and save without a transaction", inRequest(() -> {
+				account(1);
+				otherAdds10();
+				lockOnly(() -> incrementAndSave(account(1)));
+			})), named("argument and save without a transaction", inRequest(() -> {
+				Account account = account(1);
+				otherAdds10();
+				lockOnly(() -> incrementAndSave(account));
+			})), named("column of the updated secondary table", inRequest(() -> {
+				Member member = member();
+				other("UPDATE profile SET visits = 1");
+				lock(() -> member.motto = "new");
+			})));
+		}
+
+		Stream<Named<Consumer<Account>>> uses() {
+			return Stream.of(named("find", (account) -> account(1)),
+					named("query", (account) -> accounts().findByName("a1")),
+					named("bulk update", (account) -> accounts().setBalance(account.balance + 1)),
+					named("write", (account) -> account.balance++),
+					named("write after a native statement", (account) -> {
+						entities().createNativeQuery("UPDATE rate SET amount = 2").executeUpdate();
+						account.balance++;
+					}), named("removal", (account) -> entities().remove(account)));
+		}
+
+		@ParameterizedTest
+		@MethodSource("uses")
+		void lockInsideTransactionRejectsEachUseOfChangedEntity(Consumer<Account> use) {
+			Consumer<Account> locked = (account) -> {
+				otherAdds10();
+				lock(() -> {
+					assertThat(account.balance % 10).as("the lock has changed nothing").isZero();
+					use.accept(account);
+				});
+			};
+			assertRejected(inTransaction(() -> locked.accept(account(1))), "'balance'");
+			assertRejected(() -> this.redlock.run("job", (job) -> transaction(() -> locked.accept(account(1)))),
+					"'balance'");
+			assertRejected(inRequest(() -> {
+				Account account = account(1);
+				transaction(() -> locked.accept(account));
+			}), "'balance'");
+			assertThat(balance()).isEqualTo(30);
+		}
+
+		@Test
+		void secondLockOfTransactionRejectsEntityThatWasValidUnderFirst() {
+			assertRejected(inTransaction(() -> {
+				lockOnly("first", () -> account(1));
+				otherAdds10();
+				deposit(1);
+			}), "'balance'");
+		}
+
+		@ParameterizedTest
+		@ValueSource(booleans = { false, true })
+		void lockInsideTransactionRejectsWriteOfChangedCollection(boolean replaced) {
+			assertRejected(inTransaction(() -> {
+				Member member = member();
+				Set<String> tags = new HashSet<>(member.tags);
+				other("INSERT INTO member_tags VALUES (1, 'y')");
+				lock(() -> {
+					member.tags = replaced ? tags : member.tags;
+					member.tags.add("z");
+				});
+			}), "collection 'tags'");
+		}
+
+		@Test
+		void lockInsideTransactionReadsNothingUntilEntityIsUsed() {
+			LogCapture.during(inTransaction(() -> {
+				Account account = account(1);
+				otherAdds10();
+				statistics().clear();
+				lock(() -> assertThat(account.balance).isZero());
+				assertThat(statistics().getPrepareStatementCount()).isZero();
+			}));
+		}
+
+		@Test
+		void changedCollectionFailsLockAndRetryInSameRequestSucceeds() {
+			inRequest(() -> {
+				List<Position> positions = purchase().positions;
+				assertThat(positions).hasSize(2);
+				other("INSERT INTO purchase_position VALUES (3, 1, 1)");
+				Runnable call = () -> lock(() -> purchase().total = purchase().positions.size());
+				assertRejected(call, "$Purchase entity with ID 1", "collection 'positions'", "retry");
+				assertThat(positions).hasSize(2);
+				call.run();
+			}).run();
+			assertThat(this.admin.queryForObject("SELECT total FROM purchase", Long.class)).isEqualTo(3);
 		}
 
 		@ParameterizedTest
@@ -452,17 +518,8 @@ class StaleEntityIT {
 						other("UPDATE purchase SET state = 'seen'");
 						depositForEachPosition().remove(0);
 						transaction(entities()::flush);
-					})), named("removal after the parent row changed, in a transaction", inTransaction(() -> {
-						purchase();
-						other("UPDATE purchase SET state = 'seen'");
-						depositForEachPosition().remove(0);
 					})), named("fetched collection that is used after the commit", inTransaction(() -> {
 						Hibernate.initialize(member().tags);
-						deposit(1);
-						note(member().tags);
-					})), named("fetched collection whose owner's row changed", inTransaction(() -> {
-						Hibernate.initialize(member().tags);
-						other("UPDATE member SET name = 'new'");
 						deposit(1);
 						note(member().tags);
 					})), named("deleted row", inRequest(() -> {
@@ -490,10 +547,11 @@ class StaleEntityIT {
 						account(2).updates = 5;
 						deposit(1);
 						note(account(2).updates);
-					})), named("attribute that @PostLoad sets", inRequest(() -> {
-						account(2).events.add("viewed");
+					})), named("@PostLoad runs once", inRequest(() -> {
+						int before = Visited.LOADS.get();
+						entities().find(Visited.class, 1L);
 						deposit(1);
-						note(account(2).events);
+						note(Visited.LOADS.get() - before);
 					})), named("plain SQL on the row of an entity", inRequest(() -> {
 						account(1);
 						lock(() -> {
@@ -537,16 +595,7 @@ class StaleEntityIT {
 						Stamped stamped = new Stamped();
 						entities().persist(stamped);
 						entities().flush();
-						lock(() -> stamped.state++);
-					})), named("@DynamicUpdate after another column changed", inTransaction(() -> {
-						Post post = entities().find(Post.class, 1L);
-						other("UPDATE post SET views = 1");
-						lock(() -> post.likes++);
-					})), named("@DynamicUpdate after a bulk update, with an inner lock", () -> lock(() -> {
-						Post post = entities().find(Post.class, 1L);
-						entities().createQuery("UPDATE post SET views = 1").executeUpdate();
-						post.likes++;
-						deposit(1);
+						lock(() -> entities().find(Stamped.class, 1L).state++);
 					})), named("column of a secondary table that is not updated", inRequest(() -> {
 						Member member = member();
 						other("UPDATE profile SET visits = 1");
@@ -565,7 +614,7 @@ class StaleEntityIT {
 		}
 
 		@Test
-		void takesValuesOfTriggerAndConverterFromEarlierTransaction() {
+		void leavesConvertedValueThatEarlierTransactionHasStored() {
 			Stamped stamped = new Stamped();
 			inRequest(() -> {
 				transaction(() -> entities().persist(stamped));
@@ -573,7 +622,7 @@ class StaleEntityIT {
 			}).run();
 			assertThat(this.admin.queryForMap("SELECT state, email FROM stamped").values()).containsExactly(1,
 					"ann@example.com");
-			assertThat(stamped.email).isEqualTo("ann@example.com");
+			assertThat(stamped.email).isEqualTo("Ann@example.com");
 		}
 
 		@ParameterizedTest
@@ -591,12 +640,22 @@ class StaleEntityIT {
 
 		@Test
 		void conflictPreventsCommitEvenIfItIsCaught() {
-			assertRejected(inTransaction(() -> {
-				Post post = entities().find(Post.class, 1L);
-				post.likes++;
-				other("UPDATE post SET likes = 1");
-				assertRejected(() -> lockOnly(() -> fail("The work has run")), "'likes'");
-			}), "both in the database and by the application");
+			LogCapture.during(() -> assertThatExceptionOfType(UnexpectedRollbackException.class)
+				.isThrownBy(() -> transaction(() -> {
+					Post post = entities().find(Post.class, 1L);
+					post.likes++;
+					other("UPDATE post SET likes = 1");
+					lockOnly(() -> assertRejected(() -> entities().find(Post.class, 1L), "'likes'"));
+				})));
+		}
+
+		@Test
+		void failsIfBothSidesHaveChangedAttribute() {
+			assertRejected(inRequest(() -> {
+				account(1).balance += 10;
+				otherAdds10();
+				lockOnly(() -> fail("The work has run"));
+			}), "'balance'");
 		}
 
 		@Test
@@ -617,16 +676,6 @@ class StaleEntityIT {
 				entities().createQuery("FROM purchase WHERE state = 'new'", Purchase.class).getResultList();
 				other("UPDATE purchase SET state = 'seen'");
 				lock(() -> assertThat(purchase().positions).hasSize(2));
-			}).run();
-		}
-
-		@Test
-		void sortsSetAgainAfterItsEntityHasChanged() {
-			other("UPDATE purchase_position SET quantity = id");
-			inRequest(() -> {
-				assertThat(purchase().byQuantity.last().id).isEqualTo(2);
-				other("UPDATE purchase_position SET quantity = 9 WHERE id = 1");
-				lock(() -> assertThat(purchase().byQuantity.last().id).isOne());
 			}).run();
 		}
 
@@ -663,25 +712,29 @@ class StaleEntityIT {
 		}
 
 		@Test
-		void updatesSecondTableOfRowThatTransactionHasWritten() {
-			LogCapture.during(inTransaction(() -> {
+		void rejectsChangeInSecondTableOfRowThatTransactionHasWritten() {
+			assertRejected(inTransaction(() -> {
 				member().name = "new";
 				entities().flush();
 				other("UPDATE profile SET visits = 5");
 				lock(() -> member().visits++);
-			}));
-			assertThat(this.admin.queryForObject("SELECT visits FROM profile", Long.class)).isEqualTo(6);
+			}), "'visits'");
 		}
 
 		@Test
-		void transactionSeesCommitThatFollowsBeginningOfLock() {
-			inRequest(() -> lockOnly(() -> {
-				Account account = account(1);
-				// A former holder can commit until this holder has stored its token.
-				otherAdds10();
-				transaction(() -> account.balance++);
-			})).run();
-			assertThat(balance()).isEqualTo(11);
+		void comparesCollectionsInOneBatchForEachRole() {
+			IntStream.rangeClosed(2, 20)
+				.forEach((id) -> this.admin.batchUpdate("INSERT INTO member VALUES (" + id + ", 'more')",
+						"INSERT INTO profile VALUES (" + id + ", 'old', 0)"));
+			inRequest(() -> {
+				entities().createQuery("FROM member WHERE id > 5", Member.class)
+					.getResultList()
+					.forEach((member) -> Hibernate.initialize(member.tags));
+				member();
+				statistics().clear();
+				lockOnly(() -> assertThat(statistics().getPrepareStatementCount()).isEqualTo(2));
+				assertThat(statistics().getCollectionLoadCount()).isEqualTo(15);
+			}).run();
 		}
 
 		@Test
@@ -700,9 +753,7 @@ class StaleEntityIT {
 		void lockReadsEachRowOnceAndEmptySessionNotAtAll() {
 			addAccounts(50);
 			Stock stock = this.context.getBean(Stock.class);
-			Statistics statistics = this.context.getBean(EntityManagerFactory.class)
-				.unwrap(SessionFactory.class)
-				.getStatistics();
+			Statistics statistics = statistics();
 			inRequest(() -> {
 				statistics.clear();
 				stock.locked(accounts()::findAll);
@@ -714,10 +765,15 @@ class StaleEntityIT {
 			}).run();
 		}
 
-		private static void assertRejected(Runnable code, String reason) {
+		private Statistics statistics() {
+			return this.context.getBean(EntityManagerFactory.class).unwrap(SessionFactory.class).getStatistics();
+		}
+
+		private static void assertRejected(Runnable code, String... reasons) {
 			LogCapture
 				.during(() -> assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(code::run)
-					.withMessageContainingAll("was loaded before the lock", reason));
+					.withMessageContaining("was loaded before the lock")
+					.withMessageContainingAll(reasons));
 		}
 
 		/** Return the notes, the exception and the rows that the code leaves behind. */

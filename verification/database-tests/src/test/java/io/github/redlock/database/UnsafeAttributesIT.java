@@ -228,10 +228,12 @@ class UnsafeAttributesIT {
 		}
 
 		static Stream<Arguments> failsOnlyIfRowHasChanged() {
-			return Stream.of(Arguments.of(new Scan(), "scan SET visits = 1", "'image' cannot be compared"),
-					Arguments.of(new Secret(), "secret SET visits = 1", "@PostLoad"),
-					Arguments.of(new Route(), "route SET distance = 1", "'stops' has a collection"),
-					Arguments.of(new Series(), "series_points SET points = 2", "'points' is an array"));
+			return Stream.of(Arguments.of(new Scan(), "scan SET visits = 1", "attribute 'image'"),
+					Arguments.of(new Secret(), "secret SET visits = 1", "attribute 'visits'"),
+					Arguments.of(new Route(), "route SET distance = 1", "attribute 'stops'"),
+					Arguments.of(new Parcel(), "parcel SET weight = 1", "attribute 'size'"),
+					Arguments.of(new Vault(), "vault SET coins = '5 salt'", "attribute 'coins'"),
+					Arguments.of(new Series(), "series_points SET points = 2", "collection 'points'"));
 		}
 
 		@ParameterizedTest
@@ -255,34 +257,12 @@ class UnsafeAttributesIT {
 		}
 
 		@Test
-		void changeOfReplacedEmbeddableFails() {
-			inRequest(new Parcel(), (loaded) -> {
-				Size size = ((Parcel) loaded).size;
-				this.admin.execute("UPDATE parcel SET weight = 1");
-				assertThatExceptionOfType(OptimisticLockingFailureException.class)
-					.isThrownBy(() -> this.context.getBean(Stock.class).locked(() -> {
-						size.weight++;
-						this.context.getBean(EntityManager.class).flush();
-					}))
-					.withMessageContaining("former value of its attribute 'size'");
-			});
-		}
-
-		@Test
 		void namesEntityThatHasNoTable() {
 			inRequest(new Report(), (loaded) -> {
 				this.admin.execute("DROP TABLE report");
 				assertThatExceptionOfType(InvalidDataAccessResourceUsageException.class)
 					.isThrownBy(() -> this.redlock.run("item", LockHandle::ensureValid))
 					.withMessageContainingAll("$Report", "detach it");
-			});
-		}
-
-		@Test
-		void comparesValueWithoutEqualsThatIsSaltedAnewForEachWrite() {
-			inRequest(new Vault(), (loaded) -> {
-				this.admin.execute("UPDATE vault SET coins = '5 salt'");
-				this.redlock.run("item", (lock) -> assertThat(((Vault) loaded).coins.count).isEqualTo(5));
 			});
 		}
 
@@ -295,7 +275,7 @@ class UnsafeAttributesIT {
 				Reply reply = new Reply();
 				reply.ticket = ticket;
 				entities().persist(reply);
-				Runnable lock = () -> this.redlock.run("item", LockHandle::ensureValid);
+				Runnable lock = () -> this.redlock.run("item", (held) -> entities().find(Ticket.class, 1L));
 				Runnable add = () -> ticket.replies.add(reply);
 				(addedFirst ? List.of(add, lock) : List.of(lock, add)).forEach(Runnable::run);
 				assertThat(ticket.replies).hasSize(3);
@@ -303,20 +283,12 @@ class UnsafeAttributesIT {
 		}
 
 		@Test
-		void completesCollectionInOpenTransactionOnlyIfItWasLoadedAsWhole() {
-			withTicket(() -> {
-				Ticket ticket = entities().find(Ticket.class, 1L);
-				Hibernate.initialize(ticket.replies);
-				this.admin.execute("INSERT INTO reply (ticket_id) VALUES (1)");
-				this.redlock.run("item", (lock) -> assertThat(ticket.replies).hasSize(3));
-			});
+		void childThatAnotherWriterHasInsertedFailsSearchForItsParent() {
 			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(() -> withTicket(() -> {
-				entities()
-					.createQuery("FROM ticket t JOIN FETCH t.replies r WHERE r.id = (SELECT MIN(id) FROM reply)",
-							Ticket.class)
-					.getSingleResult();
-				this.redlock.run("item", LockHandle::ensureValid);
-			})).withMessageContaining("only a part of its collection 'replies'");
+				Hibernate.initialize(entities().find(Ticket.class, 1L).replies);
+				this.admin.execute("INSERT INTO reply (ticket_id) VALUES (1)");
+				this.redlock.run("item", (lock) -> entities().find(Ticket.class, 1L));
+			})).withMessageContaining("collection 'replies'");
 		}
 
 		/** Run a transaction on a ticket with two replies. */

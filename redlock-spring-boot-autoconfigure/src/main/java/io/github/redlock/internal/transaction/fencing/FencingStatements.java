@@ -43,9 +43,6 @@ final class FencingStatements {
 	/** Whether {@link #table} means the same whichever schema a connection selects. */
 	final boolean qualified;
 
-	/** Reads the row of a key. */
-	final String select;
-
 	/**
 	 * Reads and locks the row of a key. A plain query could take the transaction's
 	 * snapshot before the application's first query, and so hide later commits from it.
@@ -97,8 +94,7 @@ final class FencingStatements {
 		this.name = name;
 		this.table = table;
 		this.qualified = table.contains(".");
-		this.select = select(table);
-		this.selectForUpdate = this.select + " FOR UPDATE";
+		this.selectForUpdate = select(table) + " FOR UPDATE";
 		this.upsert = upsert(dialect).formatted(table);
 		this.storeUnlessStale = "INSERT INTO " + table + COLUMNS + " VALUES (?, ?, ?) ON DUPLICATE KEY UPDATE"
 				+ " version = CASE WHEN token > ? THEN token * " + Long.MAX_VALUE + " ELSE ? END,"
@@ -115,6 +111,29 @@ final class FencingStatements {
 
 	private static String select(String table) {
 		return "SELECT token, version FROM " + table + " WHERE resource_key = ?";
+	}
+
+	/** Return a query for the key, token and version of some rows, which locks none. */
+	String select(int keys) {
+		return "SELECT resource_key, token, version FROM " + this.table + " WHERE resource_key IN (" + parameters(keys)
+				+ ")";
+	}
+
+	/**
+	 * Like {@link #select(int)}, but add a row with an empty key if the server is a
+	 * replica. A proxy could send a separate query to another server.
+	 */
+	String selectAndMarkReplica(int keys) {
+		String replica = switch (this.dialect) {
+			case POSTGRESQL -> "pg_is_in_recovery()";
+			case MYSQL -> "@@read_only OR @@innodb_read_only";
+			case H2 -> "READONLY()";
+		};
+		return select(keys) + " UNION ALL SELECT '', 0, 0 FROM (SELECT " + replica + " AS r) s WHERE r";
+	}
+
+	private static String parameters(int count) {
+		return String.join(", ", Collections.nCopies(count, "?"));
 	}
 
 	private static String upsert(FencingDialect dialect) {
@@ -213,7 +232,7 @@ final class FencingStatements {
 	 */
 	String lockUnlocked(int keys, long token) {
 		return "SELECT resource_key FROM " + this.table + " WHERE token < " + token + " AND resource_key IN ("
-				+ String.join(", ", Collections.nCopies(keys, "?")) + ") FOR UPDATE SKIP LOCKED";
+				+ parameters(keys) + ") FOR UPDATE SKIP LOCKED";
 	}
 
 }

@@ -88,6 +88,18 @@ public final class Routing {
 	}
 
 	/**
+	 * Return whether a data source may have another target for read-only transactions.
+	 */
+	static boolean isLazy(DataSource dataSource) {
+		try {
+			return dataSource.isWrapperFor(LazyConnectionDataSourceProxy.class);
+		}
+		catch (SQLException ex) {
+			return true;
+		}
+	}
+
+	/**
 	 * Return whether a data source is a pool without any code of the application. A
 	 * subclass could select a tenant, and so could a scoped proxy.
 	 */

@@ -9,7 +9,7 @@ import java.lang.ref.WeakReference;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-import io.github.redlock.internal.scope.DefaultLockHandle;
+import io.github.redlock.internal.scope.Sequence;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ final class RecentLoads {
 	void record(Object entity, EntityPersister persister) {
 		if (persister.isMutable() && !persister.isVersioned()) {
 			this.loads.setRelease(Math.floorMod(this.count.getAndIncrement(), CAPACITY),
-					new Load(entity, DefaultLockHandle.latestSequence()));
+					new Load(entity, Sequence.latest()));
 		}
 	}
 
@@ -54,7 +54,7 @@ final class RecentLoads {
 
 	private static final class Load extends WeakReference<Object> {
 
-		/** The sequence number of the latest lock at the time of the load. */
+		/** The latest sequence number at the time of the load. */
 		private final long sequence;
 
 		private Load(Object entity, long sequence) {

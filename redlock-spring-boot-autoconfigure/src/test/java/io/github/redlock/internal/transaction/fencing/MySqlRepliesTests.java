@@ -195,6 +195,7 @@ class MySqlRepliesTests {
 		FencingTable table = open();
 		List<Integer> timeouts = new ArrayList<>();
 		this.queryTimeout = otherTimeout;
+		given(this.statement.executeQuery()).willReturn(mock());
 		given(this.statement.executeUpdate()).will((call) -> {
 			timeouts.add(this.queryTimeout);
 			throw new SQLTimeoutException();

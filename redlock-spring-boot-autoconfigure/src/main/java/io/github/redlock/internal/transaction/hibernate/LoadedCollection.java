@@ -1,0 +1,94 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.hibernate;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+
+import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
+import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.CollectionEntry;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.PersistenceContext;
+import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.type.CollectionType;
+import org.hibernate.type.ComponentType;
+import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.ObjectUtils;
+
+/**
+ * A collection, map or array of an entity whose elements the session has read or written.
+ *
+ * @param owner the entry of that entity
+ * @param key the value by which the rows of the elements refer to the owner
+ */
+record LoadedCollection(EntityEntry owner, CollectionType type, CollectionPersister persister, Object key,
+		PersistentCollection<?> contents) {
+
+	/**
+	 * Find the loaded collections in some states of an entity, also inside embeddables.
+	 * The application can have replaced a collection of the loaded state.
+	 */
+	static List<LoadedCollection> of(EntityEntry owner, @Nullable Object[] loaded, @Nullable Object[] current,
+			PersistenceContext context) {
+		List<LoadedCollection> found = new ArrayList<>(0);
+		if (owner.getPersister().hasCollections()) {
+			Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+			BiConsumer<CollectionType, PersistentCollection<?>> add = (type, contents) -> {
+				CollectionEntry state = context.getCollectionEntry(contents);
+				if (contents.wasInitialized() && state != null && state.getLoadedPersister() != null
+						&& seen.add(contents)) {
+					found.add(new LoadedCollection(owner, type, state.getLoadedPersister(),
+							Objects.requireNonNull(state.getLoadedKey()), contents));
+				}
+			};
+			visit(owner.getPersister().getPropertyTypes(), current, context, add);
+			visit(owner.getPersister().getPropertyTypes(), loaded, context, add);
+		}
+		return found;
+	}
+
+	/** Return whether a flush writes a collection of an entity with the given state. */
+	static boolean isAnyWritten(EntityEntry owner, @Nullable Object[] state, PersistenceContext context) {
+		if (!owner.getPersister().hasCollections()) {
+			return false;
+		}
+		AtomicBoolean written = new AtomicBoolean();
+		visit(owner.getPersister().getPropertyTypes(), state, context, (type, contents) -> {
+			CollectionEntry entry = context.getCollectionEntry(contents);
+			if (contents.isDirty() || entry == null || entry.getLoadedPersister() == null) {
+				written.set(true);
+			}
+		});
+		return written.get();
+	}
+
+	private static void visit(Type[] types, @Nullable Object[] values, PersistenceContext context,
+			BiConsumer<CollectionType, PersistentCollection<?>> visitor) {
+		for (int i = 0; i < types.length; i++) {
+			Object value = values[i];
+			if (value == null || LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(value)) {
+				continue;
+			}
+			if (types[i] instanceof CollectionType type && (ObjectUtils.isArray(value)
+					? context.getCollectionHolder(value) : value) instanceof PersistentCollection<?> contents) {
+				visitor.accept(type, contents);
+			}
+			else if (types[i] instanceof ComponentType embeddable && !embeddable.isEmbedded()) {
+				visit(embeddable.getSubtypes(), embeddable.getPropertyValues(value), context, visitor);
+			}
+		}
+	}
+
+}

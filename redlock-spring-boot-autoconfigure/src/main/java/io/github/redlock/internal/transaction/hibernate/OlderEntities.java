@@ -1,0 +1,166 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.hibernate;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+import io.github.redlock.internal.transaction.hibernate.EntityComparison.Purpose;
+import org.hibernate.Filter;
+import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.BatchFetchQueue;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.engine.spi.Status;
+
+import org.springframework.dao.OptimisticLockingFailureException;
+
+/**
+ * Some entities of a session that were read before a lock, and can therefore be outdated.
+ * Each operation reads their rows once, and notes the result in each entity's
+ * {@link EntityNotes}.
+ * <p>
+ * An entity whose row is gone fails only when it is found, written or deleted. The
+ * request may no longer need it, as in a loop whose earlier element another holder has
+ * removed.
+ */
+final class OlderEntities {
+
+	private final SessionImplementor session;
+
+	private final RecentLoads loads;
+
+	private final Map<EntityEntry, Object> entities = new LinkedHashMap<>();
+
+	OlderEntities(SessionImplementor session, RecentLoads loads) {
+		this.session = session;
+		this.loads = loads;
+	}
+
+	/** Add those entities that match a filter and were read before a sequence number. */
+	OlderEntities addAll(long sequence, Predicate<EntityEntry> filter) {
+		for (Map.Entry<Object, EntityEntry> each : this.session.getPersistenceContextInternal()
+			.reentrantSafeEntityEntries()) {
+			if (isOlderThan(sequence, each.getKey(), each.getValue()) && filter.test(each.getValue())) {
+				this.entities.put(each.getValue(), each.getKey());
+			}
+		}
+		return this;
+	}
+
+	/** Add an entity if it was read before a sequence number. */
+	OlderEntities add(long sequence, Object entity, EntityEntry entry) {
+		if (isOlderThan(sequence, entity, entry)) {
+			this.entities.put(entry, entity);
+		}
+		return this;
+	}
+
+	private static boolean isOlderThan(long sequence, Object entity, EntityEntry entry) {
+		EntityNotes notes = EntityNotes.of(entry);
+		return notes.isOlderThan(sequence) && entry.getStatus() != Status.LOADING && entry.getStatus() != Status.GONE
+				&& Hibernate.isInitialized(entity) && !notes.trackInsert(entry);
+	}
+
+	boolean isEmpty() {
+		return this.entities.isEmpty();
+	}
+
+	/** Copy the plain values that have changed, and fail for any other difference. */
+	void update() {
+		// A lazy collection would repeat the query that found its owner, which may no
+		// longer match, and then be empty.
+		BatchFetchQueue queue = this.session.getPersistenceContextInternal().getBatchFetchQueue();
+		this.entities.keySet().forEach((entry) -> queue.removeSubselect(entry.getEntityKey()));
+		try {
+			failUnlessDeleted(compare(Purpose.UPDATE), (entry) -> true);
+		}
+		catch (OptimisticLockingFailureException ex) {
+			// As a rollback would, so that a retry in the same request can succeed.
+			this.session.clear();
+			throw ex;
+		}
+	}
+
+	/** Fail for any difference, including a deleted row. */
+	void check(Purpose purpose) {
+		compare(purpose).forEach((entry, difference) -> {
+			throw Conflicts.outdated(entry, difference);
+		});
+	}
+
+	/**
+	 * Fail for a changed entity that matches a filter. Any other that differs fails when
+	 * it is used.
+	 * @return whether any entity differs
+	 */
+	boolean checkOnly(Predicate<EntityEntry> filter) {
+		Map<EntityEntry, String> differences = compare(Purpose.READ);
+		failUnlessDeleted(differences, filter);
+		return !differences.isEmpty();
+	}
+
+	private static void failUnlessDeleted(Map<EntityEntry, String> differences, Predicate<EntityEntry> filter) {
+		differences.forEach((entry, difference) -> {
+			if (!difference.equals(EntityComparison.DELETED) && filter.test(entry)) {
+				throw Conflicts.outdated(entry, difference);
+			}
+		});
+	}
+
+	/**
+	 * Return the differences. A filter can have been enabled or disabled since an entity
+	 * was loaded, so one that differs gets a second chance under the filters of that
+	 * time.
+	 */
+	private Map<EntityEntry, String> compare(Purpose purpose) {
+		Map<EntityEntry, String> differences = new LinkedHashMap<>();
+		if (isEmpty()) {
+			return differences;
+		}
+		List<Filter> enabled = RowReader.filtersOf(this.session);
+		compare(this.entities.keySet(), enabled, purpose, differences);
+		differences.keySet()
+			.stream()
+			.filter((entry) -> !EntityNotes.of(entry).filters.equals(enabled))
+			.collect(Collectors.groupingBy((entry) -> EntityNotes.of(entry).filters))
+			.forEach((filters, entries) -> compare(entries, filters, purpose, differences));
+		return differences;
+	}
+
+	private void compare(Collection<EntityEntry> entries, List<Filter> filters, Purpose purpose,
+			Map<EntityEntry, String> differences) {
+		AttributeValues values = new AttributeValues(this.session);
+		RowReader.use(this.session, filters, (reader) -> {
+			List<EntityComparison> comparisons = entries.stream()
+				.map((entry) -> new EntityComparison(Objects.requireNonNull(this.entities.get(entry)), entry, values,
+						reader))
+				.toList();
+			reader.prefetch(entries, comparisons.stream().flatMap((each) -> each.collections.stream()).toList());
+			for (EntityComparison comparison : comparisons) {
+				EntityNotes notes = EntityNotes.of(comparison.entry);
+				String difference = comparison.run(purpose);
+				if (difference != null) {
+					differences.merge(comparison.entry, difference,
+							(first, second) -> first.equals(EntityComparison.DELETED) ? second : first);
+					notes.markOutdated();
+					continue;
+				}
+				differences.remove(comparison.entry);
+				notes.markCurrent();
+				notes.updated = purpose == Purpose.UPDATE;
+				// The application may clear the session, and then save the entity.
+				this.loads.record(comparison.entity, comparison.entry.getPersister());
+			}
+		});
+	}
+
+}
