@@ -14,8 +14,8 @@ import org.hibernate.bytecode.internal.BytecodeProviderInitiator;
 
 import org.springframework.core.OverridingClassLoader;
 
-/** Loads the {@link Mappings} as Hibernate's build plugins would have enhanced them. */
-final class EnhancingLoader extends OverridingClassLoader {
+/** Loads classes as Hibernate's build plugins would have enhanced them. */
+public final class EnhancingLoader extends OverridingClassLoader {
 
 	private final Enhancer enhancer = BytecodeProviderInitiator.buildDefaultBytecodeProvider()
 		.getEnhancer(new DefaultEnhancementContext() {
@@ -27,13 +27,17 @@ final class EnhancingLoader extends OverridingClassLoader {
 
 		});
 
-	EnhancingLoader() {
-		super(Mappings.class.getClassLoader());
+	private final String prefix;
+
+	/** Create a loader for the classes whose names begin with the prefix. */
+	public EnhancingLoader(String prefix) {
+		super(EnhancingLoader.class.getClassLoader());
+		this.prefix = prefix;
 	}
 
 	@Override
 	protected boolean isEligibleForOverriding(String name) {
-		return name.startsWith(Mappings.class.getName());
+		return name.startsWith(this.prefix);
 	}
 
 	@Override

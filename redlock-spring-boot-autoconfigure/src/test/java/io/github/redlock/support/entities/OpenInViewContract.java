@@ -54,7 +54,7 @@ public abstract class OpenInViewContract {
 	@ParameterizedTest(name = "enhanced = {0}")
 	@ValueSource(booleans = { false, true })
 	void lockedCodeSeesSameDataAsWithoutOpenInViewOrFails(boolean enhanced) {
-		ClassLoader loader = enhanced ? new EnhancingLoader() : Mappings.class.getClassLoader();
+		ClassLoader loader = enhanced ? new EnhancingLoader(Mappings.class.getName()) : Mappings.class.getClassLoader();
 		new ApplicationContextRunner().withClassLoader(loader)
 			.withConfiguration(
 					AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
