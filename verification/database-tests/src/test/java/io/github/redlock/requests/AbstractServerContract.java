@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 abstract class AbstractServerContract extends RequestsContract {
 
 	AbstractServerContract(Class<?> test) {
-		super(800, "./mvnw test -Plong -pl verification/database-tests -am -Dsurefire.failIfNoSpecifiedTests=false"
+		super(500, "./mvnw test -Plong -pl verification/database-tests -am -Dsurefire.failIfNoSpecifiedTests=false"
 				+ " -Dtest=" + test.getSimpleName());
 	}
 
