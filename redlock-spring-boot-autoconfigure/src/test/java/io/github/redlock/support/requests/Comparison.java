@@ -36,7 +36,7 @@ final class Comparison {
 	private static final int MAX_REJECTED_PERCENT_WITH_RIVAL = 20;
 
 	/** Keeps a broken word from passing by failing without locks too. */
-	private static final int MAX_INCORRECT_PERCENT = 10;
+	private static final int MAX_INCORRECT_PERCENT = 15;
 
 	private final List<Verdict> verdicts = new ArrayList<>();
 

@@ -37,7 +37,9 @@ final class Generator {
 	Step next() {
 		this.rival = chance(20);
 		Topic first = this.rival ? pick(List.of(Topic.BOOKINGS, Topic.BOOKINGS, Topic.ACCOUNTS)) : pick(TOPICS);
-		this.topics = List.of(first, first, chance(30) ? pick(TOPICS) : first);
+		// The check of an older entity could take the snapshot before a booking does.
+		Topic second = (first == Topic.BOOKINGS) ? Topic.ACCOUNTS : first;
+		this.topics = List.of(first, first, chance(30) ? pick(TOPICS) : second);
 		Word root = chance(65) ? Word.VIEW : Word.REQUEST;
 		while (true) {
 			Step program = new Step(root, 1, steps(Scope.REQUEST, 0));

@@ -12,6 +12,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.support.requests.Shop.Ticket;
 import io.github.redlock.support.requests.Word.Kind;
 import jakarta.persistence.EntityManager;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,7 @@ final class Request {
 	static Result run(Step program, Application application, Mode mode) {
 		Request request = new Request(application, mode);
 		RuntimeException failure = null;
+		Ticket.LOADS.remove();
 		try {
 			request.run(program, Scope.REQUEST);
 		}
@@ -85,7 +88,9 @@ final class Request {
 			// A handle reaches the session only inside its transaction.
 			boolean outside = word.locks() && word != Word.HANDLE_TX && !scope.transaction();
 			if (outside && this.mode == Mode.REFRESHED && this.view != null) {
+				int loads = Ticket.LOADS.get();
 				Refresh.copyCommittedValues(this.view);
+				Ticket.LOADS.set(loads);
 			}
 			transaction(word, body);
 		}
@@ -153,6 +158,8 @@ final class Request {
 			case LOCKED_READ_ONLY -> this.application.service.lockedReadOnly(key, body);
 			case LOCKED_NEW -> this.application.service.lockedNew(key, body);
 			case RUN -> this.application.redlock.run(resource, (lock) -> body.run());
+			case RUN_BOTH -> this.application.redlock.run(List.of("from:" + key, "to:" + key), LockOptions.defaults(),
+					(lock) -> body.run());
 			case LOCK -> {
 				Lock lock = this.application.redlock.getLock(resource);
 				lock.lock();

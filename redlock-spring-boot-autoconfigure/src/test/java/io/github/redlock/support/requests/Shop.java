@@ -343,6 +343,9 @@ final class Shop {
 	@Entity(name = "ticket")
 	public static class Ticket extends Row {
 
+		/** A side effect of the callback, which a lock must not repeat. */
+		static final ThreadLocal<Integer> LOADS = ThreadLocal.withInitial(() -> 0);
+
 		int state;
 
 		String history = "";
@@ -356,6 +359,7 @@ final class Shop {
 		@PostLoad
 		void remember() {
 			this.loadedState = this.state;
+			LOADS.set(LOADS.get() + 1);
 		}
 
 		@PreUpdate
@@ -369,7 +373,8 @@ final class Shop {
 
 		@Override
 		public String toString() {
-			return this.state + " " + this.history + " with " + this.comments + " comments";
+			return this.state + " " + this.history + " with " + this.comments + " comments, after " + LOADS.get()
+					+ " loads";
 		}
 
 	}

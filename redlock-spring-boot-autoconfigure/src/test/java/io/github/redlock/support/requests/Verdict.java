@@ -13,6 +13,7 @@ import io.github.redlock.support.requests.Request.Mode;
 import io.github.redlock.support.requests.Request.Result;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.OptimisticLockingFailureException;
 
 /**
@@ -37,7 +38,10 @@ record Verdict(Step program, Outcome outcome, String cause, Result plain, @Nulla
 			Outcome refreshed = compare(Request.run(program, application, Mode.REFRESHED), locked);
 			outcome = (refreshed == Outcome.SAME) ? Outcome.REFRESHED : refreshed;
 		}
-		if (outcome.isFault() && application.usesMySql && EarlySnapshot.canAffect(program)) {
+		// An outdated count of the bookings leads to a duplicate key.
+		boolean misread = outcome == Outcome.DIFFERENT
+				|| (outcome == Outcome.FAILED && locked.failure() instanceof DuplicateKeyException);
+		if (misread && application.usesMySql && EarlySnapshot.canAffect(program)) {
 			outcome = Outcome.EARLY_SNAPSHOT;
 		}
 		return new Verdict(program, outcome, (locked.failure() != null) ? cause(locked.failure()) : "", plain, locked);

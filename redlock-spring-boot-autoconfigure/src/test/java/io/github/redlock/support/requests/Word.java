@@ -19,6 +19,9 @@ enum Word {
 	/** An annotated method, a callback and a {@code Lock}. The number is the key. */
 	LOCKED(Kind.LOCK), RUN(Kind.LOCK), LOCK(Kind.LOCK),
 
+	/** A callback with two keys. */
+	RUN_BOTH(Kind.LOCK),
+
 	/** One method with both annotations, or a handle that fences its transaction. */
 	LOCKED_TX(Kind.LOCKED_TRANSACTION), LOCKED_READ_ONLY(Kind.LOCKED_TRANSACTION), LOCKED_NEW(Kind.LOCKED_TRANSACTION),
 	HANDLE_TX(Kind.LOCKED_TRANSACTION),
