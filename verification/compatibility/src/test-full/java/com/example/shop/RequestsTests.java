@@ -13,8 +13,11 @@ import org.springframework.boot.SpringBootVersion;
 class RequestsTests extends RequestsContract {
 
 	RequestsTests() {
-		super(200, "./mvnw test -f verification/compatibility -Dtest=RequestsTests -Dspring-boot.version="
-				+ SpringBootVersion.getVersion());
+		super(200,
+				"./mvnw test -f verification/compatibility -Dtest=RequestsTests"
+						+ " -Dmaven.repo.local=\"$PWD/verification/compatibility/target/repository\""
+						+ " -Dmaven.repo.local.tail=\"$HOME/.m2/repository\" -Dspring-boot.version="
+						+ SpringBootVersion.getVersion());
 	}
 
 }
