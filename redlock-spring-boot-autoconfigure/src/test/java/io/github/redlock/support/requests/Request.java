@@ -7,7 +7,9 @@ package io.github.redlock.support.requests;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 
@@ -27,6 +29,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 final class Request {
 
 	private final List<String> reads = new ArrayList<>();
+
+	private final Set<String> held = new HashSet<>();
 
 	private final Application application;
 
@@ -81,17 +85,15 @@ final class Request {
 			}
 			this.position = 0;
 		}
-		else if (word.locks() && this.mode == Mode.LOCKED) {
-			lock(word, step.number() + "-" + this.position, body);
+		else if (word.locks()) {
+			String key = step.number() + "-" + this.position;
+			switch (this.mode) {
+				case PLAIN -> transaction(word, body);
+				case REFRESHED -> refreshInsteadOfLock(word, key, scope, body);
+				case LOCKED -> lock(word, key, body);
+			}
 		}
 		else if (word.isBlock()) {
-			// A handle reaches the session only inside its transaction.
-			boolean outside = word.locks() && word != Word.HANDLE_TX && !scope.transaction();
-			if (outside && this.mode == Mode.REFRESHED && this.view != null) {
-				int loads = Ticket.LOADS.get();
-				Refresh.copyCommittedValues(this.view);
-				Ticket.LOADS.set(loads);
-			}
 			transaction(word, body);
 		}
 		else {
@@ -148,6 +150,22 @@ final class Request {
 				status.setRollbackOnly();
 			}
 		});
+	}
+
+	private void refreshInsteadOfLock(Word word, String key, Scope scope, Runnable body) {
+		String resource = (word == Word.RUN_BOTH) ? "both:" + key : key;
+		// A handle reaches the session only inside its transaction, and a reentrant call
+		// begins no lock.
+		boolean begins = word != Word.HANDLE_TX && this.held.add(resource);
+		if (begins && this.view != null && !scope.transaction()) {
+			int loads = Ticket.LOADS.get();
+			Refresh.copyCommittedValues(this.view);
+			Ticket.LOADS.set(loads);
+		}
+		transaction(word, body);
+		if (begins) {
+			this.held.remove(resource);
+		}
 	}
 
 	private void lock(Word word, String key, Runnable body) {
