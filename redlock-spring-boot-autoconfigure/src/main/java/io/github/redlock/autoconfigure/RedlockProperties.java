@@ -311,7 +311,8 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 		 *
 		 * @param enabled Whether to fence JDBC and JPA transactions with the fencing
 		 * table of their data source. If unset, each supported database is fenced. If
-		 * true, the application also fails where fencing is impossible.
+		 * true, the startup fails if fencing is impossible, and Seata does not disable
+		 * it.
 		 * @param tableName Name of the fencing table, as "name" or "schema.name" with
 		 * unquoted identifiers. Must be the same on all instances, so stop all of them to
 		 * change it.
@@ -322,7 +323,8 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 		 * covers. Must have a unit, and be at least one minute.
 		 * @param routedBeforeTransaction Whether the application chooses the database or
 		 * schema of a locked transaction before that transaction begins. Must be
-		 * confirmed if the data source may route its connections.
+		 * confirmed if the data source may route its connections. Each transaction then
+		 * uses the table of its own schema, unless the table name is qualified.
 		 */
 		public record Jdbc(@Nullable Boolean enabled, @DefaultValue("redlock_fence") String tableName,
 				@Nullable InitializeSchema initializeSchema, @DefaultValue("1d") Duration retention,

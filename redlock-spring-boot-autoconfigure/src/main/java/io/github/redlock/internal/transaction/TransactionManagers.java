@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -68,6 +70,12 @@ final class TransactionManagers {
 	 */
 	private final Map<String, Found> used = new ConcurrentSkipListMap<>();
 
+	/** The names of the manager beans that Spring has not created yet. */
+	private final Set<String> awaited = ConcurrentHashMap.newKeySet();
+
+	/** The listeners of the managers that were found during the startup, or awaited. */
+	private final Set<TransactionListener> known = ConcurrentHashMap.newKeySet();
+
 	private volatile boolean started;
 
 	/**
@@ -79,7 +87,8 @@ final class TransactionManagers {
 	}
 
 	/** Listen to the existing managers, and to each later one as soon as it exists. */
-	void watch(ConfigurableBeanFactory beanFactory) {
+	void watch(ConfigurableListableBeanFactory beanFactory) {
+		this.awaited.addAll(List.of(beanFactory.getBeanNamesForType(PlatformTransactionManager.class, true, false)));
 		findInSingletons(beanFactory);
 		beanFactory.addBeanPostProcessor(new BeanPostProcessor() {
 
@@ -170,6 +179,10 @@ final class TransactionManagers {
 		String name = withoutScope(beanName);
 		Found found = listen(bean, "the transaction manager '" + name + "'");
 		remember(this.beans, name, found);
+		if (found != null && this.awaited.contains(String.valueOf(beanName))) {
+			this.known.add(found.listener);
+		}
+		this.awaited.remove(String.valueOf(beanName));
 		return found;
 	}
 
@@ -182,7 +195,16 @@ final class TransactionManagers {
 		// tenant.
 		if (found != null && !this.started) {
 			managers.put(String.valueOf(beanName), found);
+			this.known.add(found.listener);
 		}
+	}
+
+	/**
+	 * Return whether a manager can be fenced, as far as that is known. A lazy manager
+	 * counts until it exists, and a database until it turns out to be unsupported.
+	 */
+	boolean mayFence() {
+		return !this.awaited.isEmpty() || this.known.stream().anyMatch(TransactionListener::mayFence);
 	}
 
 	/** Add a listener to a manager that accepts one, unless it already has its own. */

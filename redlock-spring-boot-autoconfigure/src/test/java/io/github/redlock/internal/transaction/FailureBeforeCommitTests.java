@@ -45,7 +45,7 @@ class FailureBeforeCommitTests {
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(
 				AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
-		.withPropertyValues("redlock.mode=in-memory", "redlock.fencing.jdbc.enabled=true")
+		.withPropertyValues("redlock.mode=in-memory")
 		.withBean(DataSourceTransactionManager.class,
 				() -> (DataSourceTransactionManager) this.transaction.getTransactionManager());
 

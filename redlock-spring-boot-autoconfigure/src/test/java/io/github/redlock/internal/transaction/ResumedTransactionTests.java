@@ -27,7 +27,6 @@ import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.annotation.DirtiesContext.MethodMode;
-import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import org.springframework.test.context.transaction.AfterTransaction;
 import org.springframework.test.context.transaction.BeforeTransaction;
@@ -53,7 +52,6 @@ import static org.awaitility.Awaitility.await;
  */
 @SpringJUnitConfig
 @AutoConfigureRedlock
-@TestPropertySource(properties = "redlock.fencing.jdbc.enabled=true")
 @Transactional
 class ResumedTransactionTests {
 

@@ -7,7 +7,6 @@ package io.github.redlock.database;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -57,9 +56,6 @@ abstract class AbstractDatabaseContract implements OnDatabase {
 	static final String WITHOUT_JPA = WITHOUT_R2DBC
 			+ ",org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration"
 			+ ",org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration";
-
-	static final Map<String, Object> FENCED = Map.of("redlock.fencing.jdbc.enabled", true,
-			"redlock.fencing.jdbc.initialize-schema", "always");
 
 	final ExecutorService threads = Executors.newCachedThreadPool();
 

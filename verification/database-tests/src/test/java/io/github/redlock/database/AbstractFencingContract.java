@@ -30,9 +30,7 @@ abstract class AbstractFencingContract extends AbstractDatabaseContract {
 
 	@Override
 	SpringApplicationBuilder application() {
-		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-			.properties(WITHOUT_JPA)
-			.properties(FENCED);
+		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE).properties(WITHOUT_JPA);
 	}
 
 	/** Return the name of the fencing table. */

@@ -12,6 +12,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
+import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
@@ -100,13 +101,17 @@ class AutomaticFencingIT {
 		}
 
 		@Test
-		void transactionCommitsAfterLeaseWasLeftToExpire() {
-			// The lease stays on its thread, which therefore must not be the test's.
-			inBackground(() -> {
-				this.redlock.getLock("item").lock(300, TimeUnit.MILLISECONDS);
+		void transactionsFailAfterLeaseHasEndedUntilItIsUnlocked() {
+			DistributedReentrantLock lock = this.redlock.getLock("item");
+			lock.lock(300, TimeUnit.MILLISECONDS);
+			try {
 				await().until(() -> this.redlock.status().held().isEmpty());
-				stock().transaction(stock()::sell);
-			}).join();
+				assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> stock().transaction(stock()::sell));
+			}
+			finally {
+				assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::unlock);
+			}
+			stock().transaction(stock()::sell);
 			assertThat(sold()).isOne();
 		}
 

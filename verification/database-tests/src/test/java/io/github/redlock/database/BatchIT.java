@@ -86,8 +86,7 @@ class BatchIT {
 			return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
 				.properties(WITHOUT_JPA, "spring.sql.init.mode=always", "logging.level.org.springframework.batch=off",
 						"spring.sql.init.schema-locations=classpath:org/springframework/batch/core/schema-" + platform
-								+ ".sql",
-						"redlock.fencing.jdbc.enabled=true", "redlock.fencing.jdbc.initialize-schema=always");
+								+ ".sql");
 		}
 
 		private JobRepository repository() {

@@ -130,7 +130,6 @@ class DataAccessIT {
 		@Override
 		SpringApplicationBuilder application() {
 			return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-				.properties(FENCED)
 				.properties(WITHOUT_R2DBC, "spring.jpa.hibernate.ddl-auto=none");
 		}
 

@@ -155,6 +155,23 @@ class FencingStartupIT {
 			});
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "", "true" })
+	void unsupportedDatabaseThatIsFoundAfterStartupRunsUnfenced(String enabled) throws SQLException {
+		DataSource oracle = mock(RETURNS_DEEP_STUBS);
+		given(oracle.getConnection().getMetaData().getDatabaseProductName()).willReturn("Oracle");
+		JdbcTransactionManager manager = new JdbcTransactionManager(oracle);
+		ApplicationContextRunner runner = withoutLocks(this.database).withBean(Client.class)
+			.withBean("second", JdbcTransactionManager.class, () -> manager)
+			.withPropertyValues("redlock.fencing.jdbc.enabled=" + enabled);
+		Runnable work = mock();
+		assertThat(log(runner,
+				(context) -> context.getBean(Redlock.class)
+					.run("seat", (lock) -> Wirings.inTransaction(manager, work))))
+			.contains("A locked transaction is not fenced. The fencing table does not support the database Oracle");
+		verify(work).run();
+	}
+
 	@Test
 	void lockedTransactionsFailUntilDatabaseIsReachable() {
 		DriverManagerDataSource late = new DriverManagerDataSource("jdbc:h2:mem:absent;IFEXISTS=TRUE", "sa", "");
@@ -186,8 +203,9 @@ class FencingStartupIT {
 		assertThat(log(shop(waiting), (context) -> assertThat(context).hasNotFailed())).contains("in time");
 	}
 
-	@Test
-	void tableThatIsOpenedLateDoesNotBelongToFirstTenant() {
+	@ParameterizedTest
+	@ValueSource(strings = { "", "true" })
+	void tenantsShareTableOfDefaultSchema(String enabled) {
 		ThreadLocal<String> tenant = ThreadLocal.withInitial(() -> "PUBLIC");
 		DataSource selecting = new DelegatingDataSource(this.database) {
 
@@ -200,7 +218,7 @@ class FencingStartupIT {
 
 		};
 		new JdbcTemplate(this.database).execute("CREATE SCHEMA first");
-		withoutLocks(selecting).run((context) -> {
+		withoutLocks(selecting).withPropertyValues("redlock.fencing.jdbc.enabled=" + enabled).run((context) -> {
 			tenant.set("FIRST");
 			context.getBean(Redlock.class)
 				.run("seat", (lock) -> Wirings.inTransaction(context.getBean(JdbcTransactionManager.class),

@@ -194,9 +194,11 @@ class FencingTableStartupIT {
 	}
 
 	@Test
-	void rejectsManagerOfParentThatDoesNotRequireFencing() {
-		DefaultApplications.withoutLocks(database())
+	void rejectsManagerOfParentOnlyIfThatHasDisabledFencing() {
+		ApplicationContextRunner parents = DefaultApplications.withoutLocks(database());
+		parents.withPropertyValues("redlock.fencing.jdbc.enabled=false")
 			.run((parent) -> assertFails(this.withoutDatabase.withParent(parent), "set the property in all of them"));
+		parents.run((parent) -> this.withoutDatabase.withParent(parent).run(FencingTableStartupIT::assertOpen));
 	}
 
 	@Test

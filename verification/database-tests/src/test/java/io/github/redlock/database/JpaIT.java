@@ -510,8 +510,7 @@ class JpaIT {
 
 		@Test
 		void doesNotAddFlushUnderFencedHandle() {
-			try (ConfigurableApplicationContext other = run(
-					application().web(WebApplicationType.NONE).properties(FENCED));
+			try (ConfigurableApplicationContext other = run(application().web(WebApplicationType.NONE));
 					LockHandle lock = other.getBean(Redlock.class).acquire("item")) {
 				this.admin.execute("DELETE FROM redlock_fence");
 				Statistics statistics = other.getBean(EntityManagerFactory.class)

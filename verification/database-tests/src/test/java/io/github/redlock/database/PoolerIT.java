@@ -56,7 +56,6 @@ class PoolerIT {
 	private ConfigurableApplicationContext start(String url, String... properties) {
 		return this.opened.add(new SpringApplicationBuilder(AbstractFencingContract.Application.class)
 			.web(WebApplicationType.NONE)
-			.properties(AbstractDatabaseContract.FENCED)
 			.properties(AbstractDatabaseContract.WITHOUT_JPA, "spring.main.banner-mode=off", "logging.level.root=warn",
 					"redlock.mode=in-memory", "redlock.ttl=5s", "spring.datasource.url=" + url,
 					"spring.datasource.username=" + DatabaseServer.USER, "spring.datasource.hikari.maximum-pool-size=2")

@@ -73,9 +73,7 @@ class SuccessorIT {
 
 		@Override
 		SpringApplicationBuilder application() {
-			return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-				.properties(WITHOUT_JPA)
-				.properties(FENCED);
+			return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE).properties(WITHOUT_JPA);
 		}
 
 		private Stock stock() {

@@ -23,6 +23,7 @@ import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -54,6 +55,8 @@ import static org.mockito.Mockito.verifyNoInteractions;
  */
 class WiringIT {
 
+	private static final String DISABLED = "redlock.fencing.jdbc.enabled=false";
+
 	private static final String MANAGER = "transactionManager";
 
 	static Stream<Wiring> wirings() {
@@ -72,7 +75,6 @@ class WiringIT {
 				new Wiring(Wirings.PreparingListener.class, Outcome.FENCED, MANAGER),
 				new Wiring(Wirings.EarlyManagerWithPreparingListener.class, Outcome.FENCED, MANAGER),
 				new Wiring(Wirings.UnusedManagers.class, Outcome.FENCED, MANAGER),
-				new Wiring(Wirings.ScopedManager.class, Outcome.FENCED, MANAGER),
 				new Wiring(Wirings.ProxyThatHidesListeners.class, Outcome.FENCED, MANAGER),
 				new Wiring(Wirings.ProxyOfHiddenBean.class, Outcome.FENCED, "target, transactionManager"),
 				new Wiring(Wirings.InsideOtherManager.class, Outcome.FENCED, MANAGER),
@@ -90,7 +92,7 @@ class WiringIT {
 	@ParameterizedTest
 	@MethodSource("wirings")
 	void startupNamesExactlyTheManagersThatAreFenced(Wiring wiring) {
-		List<String> log = run(wiring.configuration, true, (context) -> {
+		List<String> log = run(wiring.configuration, runner(), (context) -> {
 			Shop shop = context.getBean(Shop.class);
 			Consumer<Runnable> call = context.getBeanProvider(Call.class).getIfAvailable(() -> shop::book);
 			assertThat(isFenced(context, call)).isEqualTo(wiring.outcome == Outcome.FENCED);
@@ -108,7 +110,7 @@ class WiringIT {
 	@ParameterizedTest
 	@ValueSource(classes = { Wirings.Configurer.class, Wirings.Parent.class, Wirings.ReplacedListeners.class })
 	void rollsBackAfterKnownLossWithoutTable(Class<?> configuration) {
-		run(configuration, false, (context) -> {
+		run(configuration, runner(DISABLED), (context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
 			PlatformTransactionManager manager = context.getBean(PlatformTransactionManager.class);
 			JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
@@ -122,10 +124,19 @@ class WiringIT {
 		});
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "'', A lazy or scoped manager opens its fencing table", "true, [transactionManager] are fenced" })
+	void fencesScopedManagerButChecksItAtStartupOnlyIfRequired(String enabled, String report) {
+		assertThat(run(Wirings.ScopedManager.class, runner("redlock.fencing.jdbc.enabled=" + enabled), (context) -> {
+			Shop shop = context.getBean(Shop.class);
+			assertThat(isFenced(context, shop::book)).isTrue();
+		})).anyMatch((line) -> line.contains(report));
+	}
+
 	@Test
 	void doesNotMistakeManagerOfParentForOneOfSameName() {
 		new ApplicationContextRunner().withUserConfiguration(Wirings.Parent.class)
-			.run((parent) -> runner(true).withParent(parent)
+			.run((parent) -> runner().withParent(parent)
 				.withBean("dataSource", EmbeddedDatabase.class, new Wirings.Parent()::dataSource)
 				.withUserConfiguration(Wirings.ScopedManager.class)
 				.run((context) -> assertThat(isFenced(context, context.getBean(Shop.class)::book)).isTrue()));
@@ -135,7 +146,7 @@ class WiringIT {
 	@ValueSource(classes = { TransactionTemplate.class, JdbcTransactionManager.class })
 	void callsNoMethodOfMock(Class<?> type) {
 		Object mock = mock(type);
-		runner(false).withInitializer((context) -> context.getBeanFactory().registerSingleton("mock", mock))
+		runner(DISABLED).withInitializer((context) -> context.getBeanFactory().registerSingleton("mock", mock))
 			.run((context) -> assertThat(context).hasNotFailed());
 		verifyNoInteractions(mock);
 	}
@@ -143,7 +154,7 @@ class WiringIT {
 	@ParameterizedTest
 	@MethodSource("unfenceableManagers")
 	void failsToStartIfNoManagerIsFenced(Class<?> configuration, String remedy) {
-		run(configuration, true,
+		run(configuration, runner("redlock.fencing.jdbc.enabled=true"),
 				(context) -> assertThat(context).getFailure()
 					.isInstanceOf(RedlockConfigurationException.class)
 					.extracting(Throwable::getLocalizedMessage)
@@ -156,19 +167,19 @@ class WiringIT {
 				Arguments.of(Wirings.JpaWithoutVendorAdapter.class, "JpaVendorAdapter"));
 	}
 
-	private static ApplicationContextRunner runner(boolean table) {
+	private static ApplicationContextRunner runner(String... properties) {
 		return new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class,
 					DistributedLockAutoConfiguration.class, DataSourceAutoConfiguration.class,
 					DataSourceTransactionManagerAutoConfiguration.class, TransactionAutoConfiguration.class))
-			.withPropertyValues("redlock.mode=in-memory", "redlock.fencing.jdbc.enabled=" + table)
+			.withPropertyValues("redlock.mode=in-memory")
+			.withPropertyValues(properties)
 			.withBean("shop", Shop.class);
 	}
 
 	/** Run an application, and return the library's log. */
-	private static List<String> run(Class<?> configuration, boolean table,
+	private static List<String> run(Class<?> configuration, ApplicationContextRunner runner,
 			ContextConsumer<AssertableApplicationContext> test) {
-		ApplicationContextRunner runner = runner(table);
 		return LogCapture.during(Level.INFO, () -> {
 			if (configuration == Wirings.Parent.class) {
 				new ApplicationContextRunner().withUserConfiguration(configuration)

@@ -62,8 +62,7 @@ enum Cost {
 	/**
 	 * On PostgreSQL, a template that suspends something runs its callback even after a
 	 * stale snapshot has aborted its transaction. Ending it earlier would make Spring
-	 * resume the suspended transaction twice. A transaction that resumes under a lease
-	 * continues in the same way, because a resumption must not throw.
+	 * resume the suspended transaction twice.
 	 */
 	ABORTED_TEMPLATE,
 
@@ -122,8 +121,7 @@ enum Cost {
 			case OWN_INNER_COMMIT -> stale && actor.has(Trait.LOCK_AFTER_INNER_COMMIT);
 			case ENDED_EARLY -> (actor.program.has(Word.DEADLOCK) || actor.has(Trait.DDL_IN_LOCKED_TRANSACTION))
 					&& isFromCheckOfRow(error, run.setup());
-			case ABORTED_TEMPLATE -> isAborted(error) && ((snapshotPrecedesRow && actor.has(Trait.SUSPENDING_TEMPLATE))
-					|| (snapshots && actor.has(Trait.LEASE_FROM_SUSPENSION)));
+			case ABORTED_TEMPLATE -> isAborted(error) && snapshotPrecedesRow && actor.has(Trait.SUSPENDING_TEMPLATE);
 			case CONTINUED_AFTER_ERROR -> (followsError || actor.program.has(Word.DEADLOCK))
 					&& (isAborted(error) || error instanceof UnexpectedRollbackException);
 			case CALLBACK_DURING_ROLLBACK -> actor.journal.errorsDuringRollback.contains(error)

@@ -32,9 +32,6 @@ enum Trait {
 	/** A transaction tries to commit after resuming under a lock from its suspension. */
 	LOCK_FROM_SUSPENSION,
 
-	/** A transaction resumes under a lease that it has not stored a token for. */
-	LEASE_FROM_SUSPENSION,
-
 	/** A handle is closed inside a transaction that has not stored its token. */
 	HANDLE_RELEASED_WITHOUT_ROW,
 

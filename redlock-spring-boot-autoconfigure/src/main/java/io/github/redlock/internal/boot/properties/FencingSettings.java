@@ -13,7 +13,6 @@ import io.github.redlock.autoconfigure.RedlockProperties;
 import io.github.redlock.autoconfigure.RedlockProperties.Fencing;
 import io.github.redlock.internal.core.options.LockRules.UnitRule;
 import io.github.redlock.internal.core.options.MessageValues;
-import io.github.redlock.internal.transaction.fencing.FencingMode;
 import io.github.redlock.internal.transaction.fencing.FencingTableName;
 import io.github.redlock.internal.transaction.fencing.FencingTables;
 import io.github.redlock.internal.transaction.fencing.MissingTable;
@@ -42,8 +41,9 @@ public final class FencingSettings {
 		Binder binder = Binder.get(environment);
 		Fencing.Jdbc jdbc = binder.bindOrCreate("redlock.fencing", Fencing.class).jdbc();
 		checkRetention(binder, jdbc.retention());
-		return new FencingTables.Settings(FencingMode.of(jdbc.enabled()), new FencingTableName(jdbc.tableName()),
-				mayCreate(jdbc), jdbc.retention(), jdbc.routedBeforeTransaction());
+		return new FencingTables.Settings(FencingMode.of(jdbc.enabled()) == FencingMode.REQUIRED,
+				new FencingTableName(jdbc.tableName()), mayCreate(jdbc), jdbc.retention(),
+				jdbc.routedBeforeTransaction());
 	}
 
 	private static Predicate<MissingTable> mayCreate(Fencing.Jdbc jdbc) {

@@ -133,7 +133,7 @@ public final class FencingObstacle extends RedlockConfigurationException {
 	/** What an obstacle means for the application. */
 	public enum Kind {
 
-		/** Transactions run unfenced, unless fencing is {@link FencingMode#REQUIRED}. */
+		/** Transactions run unfenced. The startup fails if it requires fencing. */
 		UNSUPPORTED,
 
 		/**

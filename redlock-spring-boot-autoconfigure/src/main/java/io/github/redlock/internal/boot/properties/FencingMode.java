@@ -3,20 +3,21 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.transaction.fencing;
+package io.github.redlock.internal.boot.properties;
 
 import org.jspecify.annotations.Nullable;
 
-/** The meanings of {@code redlock.fencing.jdbc.enabled}. */
+/**
+ * The meanings of {@code redlock.fencing.jdbc.enabled}. Only the startup may distinguish
+ * {@link #AUTOMATIC} from {@link #REQUIRED}, so that instances with either setting fence
+ * each other.
+ */
 public enum FencingMode {
 
-	/**
-	 * Fence the transactions of each supported database. The application has not asked
-	 * for that, so a lock that is meant to expire or to end early keeps that meaning.
-	 */
+	/** Fence the transactions of each supported database, unless Seata is present. */
 	AUTOMATIC,
 
-	/** Fail instead of running a locked transaction unfenced. */
+	/** Also fence beside Seata, and fail the startup if fencing is impossible. */
 	REQUIRED,
 
 	/** Fence nothing. */
