@@ -90,7 +90,6 @@ elif [[ $suite == displaced-jedis ]]; then
 	expect_refusal indirect-jedis,starter 'Caches would not be stored in Redis' $address
 	expect_refusal indirect-jedis,sessions,starter 'Sessions would not be stored in Redis' $address
 	compare indirect-jedis starter,own-jedis $address
-	[[ $boot != 3.* ]] || expect_refusal lettuce-alone,starter 'That needs Spring Data Redis' $address
 else
 	for application in lettuce lettuce-pool caffeine dbcp2 jpa data-jdbc kafka; do
 		[[ $application != kafka || $boot == 3.* ]] || application=kafka-4

@@ -49,7 +49,7 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 			"org.postgresql.PGConnection",
 			"org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection",
 			"org.springframework.integration.support.locks.DistributedLock", NodeDriver.SPRING_DATA,
-			LostConnectionCheck.BOOT_3_REDIS, "org.mybatis.spring.SqlSessionHolder");
+			"org.mybatis.spring.SqlSessionHolder");
 
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {

@@ -50,8 +50,7 @@ class RedlockRuntimeHintsTests {
 			"org.postgresql.PGConnection",
 			"org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection",
 			"org.springframework.integration.support.locks.DistributedLock",
-			"org.springframework.data.redis.connection.RedisConnectionFactory",
-			"org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration" })
+			"org.springframework.data.redis.connection.RedisConnectionFactory" })
 	void registersClassThatRevealsLibrary(String name) {
 		assertThat(this.reflection.onType(TypeReference.of(name))).accepts(hints(new StubClassLoader(name)));
 	}

@@ -31,13 +31,10 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Reports that the application has settings in {@code spring.data.redis.*}, but has
- * silently lost its connection because of the starter's dependencies:
- * <ul>
- * <li>The starter's Jedis, which lacks commons-pool2, may have replaced the application's
- * own, because a build tool prefers it to a declaration in a more distant module.</li>
- * <li>Spring Boot 3.5 configures a connection whenever it finds Spring Data Redis and a
- * driver, so the application may rely on the starter for the former.</li>
- * </ul>
+ * silently lost its connection. The starter's Jedis, which lacks commons-pool2, can
+ * replace the application's own, because a build tool prefers it to a declaration in a
+ * more distant module.
+ * <p>
  * The startup fails only if that would move caches or sessions out of Redis, because an
  * application can also set these properties for another client, such as Redisson.
  *
@@ -45,13 +42,14 @@ import org.springframework.util.ClassUtils;
  */
 public record LostConnectionCheck(Environment environment) implements BeanFactoryPostProcessor {
 
-	public static final String BOOT_3_REDIS = "org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration";
-
 	public static final String REDIS_SESSIONS = "org.springframework.session.data.redis.RedisSessionRepository";
 
 	private static final Logger logger = LoggerFactory.getLogger(LostConnectionCheck.class);
 
-	private static final String PROBLEM = "spring.data.redis.* is set, but Spring Boot has created no Redis connection. ";
+	private static final String PROBLEM = "spring.data.redis.* is set, but Spring Boot has created no Redis connection."
+			+ " The Redlock starter's Jedis has no commons-pool2, and can replace the Jedis of another module.";
+
+	private static final String ACTION = "If your application uses Jedis, declare redis.clients:jedis in the module that builds the application.";
 
 	private static final List<String> ADDRESSES = List.of("host", "port", "url", "sentinel", "cluster",
 			"masterreplica");
@@ -65,37 +63,26 @@ public record LostConnectionCheck(Environment environment) implements BeanFactor
 	@Override
 	public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
 		Predicate<String> present = (name) -> ClassUtils.isPresent(name, beans.getBeanClassLoader());
-		boolean pool = present.test("org.apache.commons.pool2.ObjectPool");
-		if (!present.test(NodeDriver.SPRING_DATA)) {
-			if (present.test(BOOT_3_REDIS) && (pool || present.test("io.lettuce.core.RedisClient"))
-					&& settings().stream().anyMatch((name) -> !name.equals("repositories"))) {
-				rejectLocalState(beans,
-						PROBLEM + "That needs Spring Data Redis, which the Redlock starter does not bring.",
-						"To use that server, add org.springframework.boot:spring-boot-starter-data-redis.");
-			}
-		}
-		else if (present.test(NodeDriver.JEDIS) && !pool && beans.containsBean(REDIS_MARKER)
+		if (present.test(NodeDriver.SPRING_DATA) && present.test(NodeDriver.JEDIS)
+				&& !present.test("org.apache.commons.pool2.ObjectPool") && beans.containsBean(REDIS_MARKER)
 				&& names(beans, RedisConnectionFactory.class).isEmpty()
 				&& !Collections.disjoint(settings(), ADDRESSES)) {
-			String problem = PROBLEM
-					+ "The Redlock starter's Jedis has no commons-pool2, and can replace the Jedis of another module.";
-			String action = "If your application uses Jedis, declare redis.clients:jedis in the module that builds the application.";
-			rejectLocalState(beans, problem, action);
-			logger.warn("{} {}", problem, action);
+			rejectLocalState(beans);
+			logger.warn("{} {}", PROBLEM, ACTION);
 		}
 	}
 
-	private void rejectLocalState(ConfigurableListableBeanFactory beans, String problem, String action) {
+	private void rejectLocalState(ConfigurableListableBeanFactory beans) {
 		if (isTest(beans)) {
 			return;
 		}
 		if (ClassUtils.isPresent(REDIS_SESSIONS, beans.getBeanClassLoader())) {
-			throw new RedlockConfigurationException(problem + " Sessions would not be stored in Redis.",
-					action + " Otherwise, remove the address or spring-session-data-redis.");
+			throw new RedlockConfigurationException(PROBLEM + " Sessions would not be stored in Redis.",
+					ACTION + " Otherwise, remove the address or spring-session-data-redis.");
 		}
 		if (beans.containsBean(CACHE_MARKER) && !this.environment.containsProperty("spring.cache.type")) {
-			throw new RedlockConfigurationException(problem + " Caches would not be stored in Redis.",
-					action + " Otherwise, set spring.cache.type to your cache provider.");
+			throw new RedlockConfigurationException(PROBLEM + " Caches would not be stored in Redis.",
+					ACTION + " Otherwise, set spring.cache.type to your cache provider.");
 		}
 	}
 

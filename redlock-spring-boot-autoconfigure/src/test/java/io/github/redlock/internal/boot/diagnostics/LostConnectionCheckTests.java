@@ -91,29 +91,11 @@ class LostConnectionCheckTests {
 		assertThat(warnings(caching(this.plain).withPropertyValues("spring.data.redis=" + value))).isEmpty();
 	}
 
-	@ParameterizedTest
-	@ValueSource(strings = { "host=a", "password=secret" })
-	void rejectsCachesThatLackSpringDataRedisOnSpringBoot3(String setting) {
-		caching(onSpringBoot3Without(SPRING_DATA)).withPropertyValues("spring.data.redis." + setting)
-			.run((context) -> assertThat(context).getFailure()
-				.hasMessageContaining("Caches would not be stored in Redis")
-				.isInstanceOfSatisfying(RedlockConfigurationException.class,
-						(ex) -> assertThat(ex.getAction()).contains("spring-boot-starter-data-redis")));
-	}
-
 	@Test
-	void ignoresApplicationThatNeedsNoSpringDataRedis() {
-		ApplicationContextRunner lean = onSpringBoot3Without(SPRING_DATA);
-		assertThat(List.of(addressed(lean), caching(lean),
-				caching(lean).withPropertyValues("spring.data.redis.repositories.enabled=false"),
-				caching(addressed(lean)).withPropertyValues("spring.cache.type=simple"),
-				caching(addressed(onSpringBoot3Without(SPRING_DATA, POOL, "io.lettuce"))),
-				caching(addressed(this.slice.withClassLoader(new FilteredClassLoader(SPRING_DATA))))))
-			.allSatisfy((application) -> assertThat(warnings(application)).isEmpty());
-	}
-
-	private ApplicationContextRunner onSpringBoot3Without(String... packages) {
-		return this.slice.withClassLoader(new StubClassLoader(LostConnectionCheck.BOOT_3_REDIS, packages));
+	void ignoresApplicationWithoutSpringDataRedis() {
+		ClassLoader springBoot3 = new StubClassLoader(
+				"org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration", SPRING_DATA);
+		assertThat(warnings(caching(addressed(this.slice.withClassLoader(springBoot3))))).isEmpty();
 	}
 
 	private static ApplicationContextRunner addressed(ApplicationContextRunner runner) {
