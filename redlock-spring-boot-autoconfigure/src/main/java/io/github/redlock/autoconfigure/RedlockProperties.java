@@ -359,8 +359,7 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 	 * Properties for transactions under a lock.
 	 *
 	 * @param detectStaleReads Whether to bring the entities of a JPA session up to date
-	 * when a lock begins, to reject what cannot be updated, and to warn about a lock
-	 * inside a transaction.
+	 * when a lock begins, and to reject what cannot be updated.
 	 */
 	public record Transactions(@DefaultValue("true") boolean detectStaleReads) {
 	}

@@ -48,7 +48,8 @@ record FencingReport(Set<String> checked, Map<String, ManagedDatabase> databases
 		}
 		FencingTable table = database.openedTable();
 		if (table != null) {
-			return new Status(Level.INFO, "are fenced in the table " + table.description());
+			return new Status(Level.INFO,
+					"are fenced in the table " + table.description() + ", but no statement outside a transaction is");
 		}
 		if (delay != null) {
 			return new Status(Level.WARN, "fail until the fencing table can be opened. " + delay.getLocalizedMessage());

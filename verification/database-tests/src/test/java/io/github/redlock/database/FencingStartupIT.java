@@ -135,6 +135,13 @@ class FencingStartupIT {
 	}
 
 	@Test
+	void warnsAboutLateLockWithoutDetectionOfStaleReads() {
+		assertThat(log(shop(this.database).withPropertyValues("redlock.transactions.detect-stale-reads=false"),
+				(context) -> Wirings.inTransaction(context.getBean(JdbcTransactionManager.class), () -> book(context))))
+			.contains("inside a running transaction");
+	}
+
+	@Test
 	void createsNoTableIfFencingIsDisabled() {
 		shop(this.database).withPropertyValues("redlock.fencing.jdbc.enabled=false").run(DefaultApplications::book);
 		assertThatExceptionOfType(BadSqlGrammarException.class).isThrownBy(() -> tokens(this.database, TABLE));
