@@ -70,6 +70,16 @@ public record AnnotatedMethod(Method method, Method declaration, MethodDescripti
 		return (names != null) ? Arrays.stream(names).filter(Objects::nonNull).toList() : List.of();
 	}
 
+	/** Return the index of the parameter if an expression is only that, or else -1. */
+	public int parameterIndex(String expression) {
+		int named = parameterNames().stream().map((name) -> "#" + name).toList().indexOf(expression.strip());
+		return (named >= 0) ? named
+				: IntStream.range(0, this.method.getParameterCount())
+					.filter((i) -> List.of("#p" + i, "#a" + i).contains(expression.strip()))
+					.findFirst()
+					.orElse(-1);
+	}
+
 	/** Return the variables that an expression can use. */
 	List<String> variables() {
 		Stream<String> indexed = IntStream.range(0, this.method.getParameterCount())

@@ -16,6 +16,7 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.temporal.Temporal;
 import java.time.temporal.TemporalAmount;
+import java.util.Collection;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.UUID;
@@ -23,6 +24,7 @@ import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.BeanUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -87,6 +89,14 @@ public final class ResourceName {
 			return ofRecord(value, check);
 		}
 		return (value instanceof Number number) ? ofNumber(number) : null;
+	}
+
+	/**
+	 * Return whether a key of the given type can only be one value, never a collection.
+	 */
+	public static boolean isSingleValue(Class<?> type) {
+		return !Collection.class.isAssignableFrom(type)
+				&& (type.isPrimitive() || type.isRecord() || type == UUID.class || BeanUtils.isSimpleValueType(type));
 	}
 
 	/**

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.aop.LockAnnotations;
+import io.github.redlock.internal.aop.key.AnnotatedMethod;
 import io.github.redlock.internal.aop.validation.SelfCalls.Body;
 import io.github.redlock.internal.aop.validation.SelfCalls.Call;
 import org.slf4j.Logger;
@@ -142,7 +143,9 @@ final class BeanMethods {
 					.findEffective(method, isOverridden(body) ? method.getDeclaringClass() : this.beanClass)
 					.stream()
 					.flatMap((annotation) -> DeclaredLock.of(annotation.synthesize(),
-							ClassUtils.getMostSpecificMethod(method, this.beanClass), this.placeholders))
+							AnnotatedMethod.of(annotation, ClassUtils.getMostSpecificMethod(method, this.beanClass),
+									this.beanClass),
+							this.placeholders))
 					.collect(Collectors.toSet()));
 	}
 

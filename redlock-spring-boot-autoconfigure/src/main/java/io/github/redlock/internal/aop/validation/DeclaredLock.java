@@ -5,14 +5,15 @@
 
 package io.github.redlock.internal.aop.validation;
 
-import java.lang.reflect.Method;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockMode;
 import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.internal.aop.key.AnnotatedMethod;
 import io.github.redlock.internal.aop.key.KnownText;
-import io.github.redlock.internal.aop.key.MethodDescription;
+import io.github.redlock.internal.aop.key.ResourceName;
 import io.github.redlock.internal.client.DefaultRedlockBuilder;
 
 /**
@@ -20,27 +21,42 @@ import io.github.redlock.internal.client.DefaultRedlockBuilder;
  *
  * @param nodeSet the name of the node set, which is empty for the default one
  * @param name the lock name, or else one key, or else the name of the method
+ * @param parameter the index of the parameter that is the whole key and names one
+ * resource, or {@link PassedParameters#UNKNOWN}
  */
-record DeclaredLock(KnownText nodeSet, String name, KnownText resource, LockMode mode) {
+record DeclaredLock(KnownText nodeSet, String name, KnownText resource, LockMode mode, int parameter) {
 
 	/** A lock that code acquires without an annotation, and that can be any lock. */
 	static final DeclaredLock PROGRAMMATIC = new DeclaredLock(KnownText.NOTHING, "", KnownText.NOTHING,
-			LockMode.EXCLUSIVE);
+			LockMode.EXCLUSIVE, PassedParameters.UNKNOWN);
 
 	/** Return one lock for each key of an annotation. */
-	static Stream<DeclaredLock> of(DistributedLock annotation, Method method, UnaryOperator<String> placeholders) {
+	static Stream<DeclaredLock> of(DistributedLock annotation, AnnotatedMethod method,
+			UnaryOperator<String> placeholders) {
 		String set = placeholders.apply(annotation.redlock());
 		KnownText nodeSet = KnownText.of(set.equals(DefaultRedlockBuilder.DEFAULT_NAME) ? "" : set);
 		String name = placeholders.apply(annotation.name());
 		if (annotation.key().length == 0) {
-			String resource = name.isEmpty() ? new MethodDescription(method).qualifiedName() : name;
-			return Stream.of(new DeclaredLock(nodeSet, resource, KnownText.of(resource), annotation.mode()));
+			String resource = name.isEmpty() ? method.description().qualifiedName() : name;
+			return Stream.of(new DeclaredLock(nodeSet, resource, KnownText.of(resource), annotation.mode(),
+					PassedParameters.UNKNOWN));
 		}
 		KnownText prefix = KnownText.of(name.isEmpty() ? "" : name + ":");
 		return Stream.of(annotation.key())
 			.map(placeholders)
 			.map((key) -> new DeclaredLock(nodeSet, name.isEmpty() ? key : name,
-					prefix.followedBy(KnownText.ofKey(key)), annotation.mode()));
+					prefix.followedBy(KnownText.ofKey(key)), annotation.mode(), parameter(annotation, key, method)));
+	}
+
+	/**
+	 * A collection can contain the value of another parameter, and a condition can make
+	 * the lock unnecessary.
+	 */
+	private static int parameter(DistributedLock annotation, String key, AnnotatedMethod method) {
+		int index = method.parameterIndex(key);
+		return (index >= 0 && annotation.condition().isEmpty()
+				&& ResourceName.isSingleValue(method.method().getParameterTypes()[index])) ? index
+						: PassedParameters.UNKNOWN;
 	}
 
 	/** Return whether the holder of this lock can be the holder of the needed one. */
@@ -52,6 +68,25 @@ record DeclaredLock(KnownText nodeSet, String name, KnownText resource, LockMode
 	/** Return whether this lock may cover the needed one, and is also declared alike. */
 	boolean covers(DeclaredLock needed) {
 		return mayCover(needed) && this.name.equals(needed.name) && this.nodeSet.equals(needed.nodeSet);
+	}
+
+	/**
+	 * Return whether the key of the needed lock is another parameter of this lock's
+	 * method than its own key.
+	 * @param arguments what this lock's method passes to that of the needed lock
+	 */
+	boolean hasOtherKey(DeclaredLock needed, PassedParameters arguments) {
+		int passed = arguments.sourceOf(needed.parameter);
+		return covers(needed) && this.parameter != PassedParameters.UNKNOWN && passed != PassedParameters.UNKNOWN
+				&& passed != this.parameter;
+	}
+
+	/**
+	 * Return whether a call that {@linkplain #hasOtherKey has another key} may run only
+	 * if both keys are equal.
+	 */
+	boolean mayHaveEqualKey(DeclaredLock needed, PassedParameters arguments) {
+		return arguments.compared().contains(Set.of(this.parameter, arguments.sourceOf(needed.parameter)));
 	}
 
 }
