@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.adapter.RedlockLockProvider;
+import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.ScheduledLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
@@ -72,6 +73,23 @@ class ShedLockProxyTests {
 			.hasStackTraceContaining("Remove the LockableTaskScheduler"));
 		decorated.withBean("taskScheduler", SimpleAsyncTaskScheduler.class)
 			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@Test
+	void cronJobWithPlainLockStartsIfShedLockLocksItToo() {
+		this.empty.withUserConfiguration(Scheduling.class)
+			.withBean(JobWithBothLocks.class)
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	static class JobWithBothLocks {
+
+		@Scheduled(cron = "@yearly")
+		@SchedulerLock(name = "old")
+		@DistributedLock(name = "index")
+		public void run() {
+		}
+
 	}
 
 	@EnableScheduling

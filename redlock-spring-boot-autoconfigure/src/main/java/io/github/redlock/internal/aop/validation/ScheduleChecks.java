@@ -52,7 +52,7 @@ public final class ScheduleChecks {
 		this.placeholders = Placeholders.of(beanFactory)::apply;
 	}
 
-	void check(Method method, List<DistributedLockAttributes> locks) {
+	void check(Method method, Class<?> type, List<DistributedLockAttributes> locks) {
 		Set<Scheduled> schedules = LockAnnotations.schedules(method);
 		this.foundScheduledLock |= locks.stream().anyMatch((lock) -> lock.description().scheduled());
 		findWithoutHold(method, locks).ifPresent((description) -> this.withoutHold = description);
@@ -63,6 +63,9 @@ public final class ScheduleChecks {
 		Duration holdAtLeast = Collections
 			.max(locks.stream().map((lock) -> lock.effectiveOptions().holdAtLeast().orElse(Duration.ZERO)).toList());
 		if (holdAtLeast.isZero() && locks.stream().noneMatch((lock) -> lock.description().scheduled())) {
+			if (isRunningCronJob(schedules)) {
+				PlainCronLock.reject(method, type, locks);
+			}
 			logger
 				.warn("{} combines @Scheduled with a plain @DistributedLock, so each instance can run the task in turn."
 						+ " Use @ScheduledLock with a name of its own to run it on only one instance at each scheduled time."
@@ -77,6 +80,13 @@ public final class ScheduleChecks {
 				.warn("{} is scheduled every {}, but holdAtLeast = {} keeps it locked for longer,"
 						+ " so executions are skipped on all instances. Ignore this warning if that is intended. {}",
 						task, MessageValues.format(period), MessageValues.format(holdAtLeast), holdAdvice(schedules)));
+	}
+
+	/** A profile or a test can disable the scheduler, or one schedule. */
+	private boolean isRunningCronJob(Set<Scheduled> schedules) {
+		return ScheduleIntervals.areAllCron(schedules, this.placeholders)
+				&& ScheduleIntervals.shortest(schedules, this.placeholders).isPresent() && this.beanFactory
+					.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, false, false).length > 0;
 	}
 
 	/**

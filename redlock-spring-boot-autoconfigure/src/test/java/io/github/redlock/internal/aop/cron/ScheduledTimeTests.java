@@ -1140,7 +1140,7 @@ class ScheduledTimeTests {
 
 		@Override
 		@Scheduled(cron = HOURLY)
-		@DistributedLock(name = "job")
+		@DistributedLock(name = "job", waitTime = 0)
 		public void run() {
 			super.run();
 		}
