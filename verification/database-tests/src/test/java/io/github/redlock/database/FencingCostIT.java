@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Nested;
@@ -100,6 +101,10 @@ class FencingCostIT {
 					stock().transaction(work);
 					lock.unlock();
 				}
+				case "A read-only transaction, and then a read-write one" -> stock().lockedWithoutTransaction(() -> {
+					stock().readOnly(work);
+					stock().transaction(CurrentLock::get);
+				});
 				case "A lock inside a transaction" -> stock().transaction(() -> stock().locked(work));
 				case "`fenceTransaction()`" -> {
 					try (LockHandle lock = this.redlock.acquire("item")) {
