@@ -13,7 +13,7 @@ import org.springframework.boot.SpringBootVersion;
 class RequestsTests extends RequestsContract {
 
 	RequestsTests() {
-		super(200,
+		super(100,
 				"./mvnw test -f verification/compatibility -Dtest=RequestsTests"
 						+ " -Dmaven.repo.local=\"$PWD/verification/compatibility/target/repository\""
 						+ " -Dmaven.repo.local.tail=\"$HOME/.m2/repository\" -Dspring-boot.version="

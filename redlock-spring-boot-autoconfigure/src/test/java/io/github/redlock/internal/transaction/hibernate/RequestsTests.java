@@ -11,7 +11,7 @@ import io.github.redlock.support.requests.RequestsContract;
 class RequestsTests extends RequestsContract {
 
 	RequestsTests() {
-		super(200, "./mvnw test -pl redlock-spring-boot-autoconfigure -Dtest=RequestsTests");
+		super(100, "./mvnw test -pl redlock-spring-boot-autoconfigure -Dtest=RequestsTests");
 	}
 
 }
