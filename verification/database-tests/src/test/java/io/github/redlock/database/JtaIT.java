@@ -22,6 +22,7 @@ import io.github.redlock.database.JpaIT.Item;
 import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.LogCapture;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import org.hibernate.FlushMode;
 import org.hibernate.Session;
 import org.junit.jupiter.api.Nested;
@@ -36,7 +37,9 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -93,6 +96,20 @@ class JtaIT {
 		@Test
 		void commitsWithoutWarning() {
 			assertThat(LogCapture.during(() -> stock().locked(() -> item().sold++))).isEmpty();
+			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void locksInsideTransactionOfSessionThatHasOlderEntities() {
+			EntityManagerFactory factory = this.context.getBean(EntityManagerFactory.class);
+			try (EntityManager view = factory.createEntityManager()) {
+				TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
+				item();
+				LogCapture.during(() -> stock().transaction(() -> stock().locked(() -> item().sold++)));
+			}
+			finally {
+				TransactionSynchronizationManager.unbindResource(factory);
+			}
 			assertThat(sold()).isOne();
 		}
 

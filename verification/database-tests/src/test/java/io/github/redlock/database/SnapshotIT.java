@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -205,6 +207,22 @@ class SnapshotIT {
 				.forEach((call) -> assertThatIllegalStateException().isThrownBy(call::run)
 					.withMessageContainingAll("table item", "READ COMMITTED", "fenceTransaction()"));
 			assertThat(sold()).isZero();
+		}
+
+		@Test
+		void rejectsWeakestTableLockThatExcludesItself() {
+			assertThatIllegalStateException().isThrownBy(() -> stock().lockedWithoutTransaction(
+					() -> repeatableRead(() -> jdbc().execute("LOCK TABLE item IN SHARE UPDATE EXCLUSIVE MODE"))));
+		}
+
+		@Test
+		void commitsAfterTimeoutOfTransactionAsWithoutLock() {
+			stock().lockedWithoutTransaction(() -> repeatableRead(() -> {
+				stock().sell();
+				((ConnectionHolder) TransactionSynchronizationManager.getResource(jdbc().getDataSource()))
+					.setTimeoutInMillis(-1);
+			}));
+			assertThat(sold()).isOne();
 		}
 
 		@Test

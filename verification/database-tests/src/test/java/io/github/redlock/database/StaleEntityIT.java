@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -389,11 +390,12 @@ class StaleEntityIT {
 			return Stream.of(named("find", (account) -> account(1)),
 					named("query", (account) -> accounts().findByName("a1")),
 					named("bulk update", (account) -> accounts().setBalance(account.balance + 1)),
+					named("native query",
+							(account) -> entities().createNativeQuery("SELECT * FROM account", Account.class)
+								.getResultList()),
 					named("write", (account) -> account.balance++),
-					named("write after a native statement", (account) -> {
-						entities().createNativeQuery("UPDATE rate SET amount = 2").executeUpdate();
-						account.balance++;
-					}), named("removal", (account) -> entities().remove(account)));
+					named("save of the former value", (account) -> accounts().save(account)),
+					named("removal", (account) -> entities().remove(account)));
 		}
 
 		@ParameterizedTest
@@ -414,6 +416,25 @@ class StaleEntityIT {
 				transaction(() -> locked.accept(account));
 			}), "'balance'");
 			assertThat(balance()).isEqualTo(30);
+		}
+
+		@Test
+		void eachTransactionOfLockRejectsQueryOfChangedEntity() {
+			assertRejected(inRequest(() -> {
+				Lock lock = this.redlock.getLock("item");
+				transaction(() -> {
+					account(1);
+					otherAdds10();
+					lock.lock();
+				});
+				try {
+					transaction(() -> entities().find(Post.class, 1L).views++);
+					transaction(() -> accounts().findByName("a1"));
+				}
+				finally {
+					lock.unlock();
+				}
+			}), "'balance'");
 		}
 
 		@Test

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.Redlock;
+import org.hibernate.Session;
+import org.hibernate.stat.Statistics;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Nested;
@@ -106,7 +108,7 @@ class WitnessIT {
 			assertThat(besideFormerHolder((sale) -> inView(() -> stock().lockedWithoutTransaction(() -> {
 				Item item = item();
 				sale.run();
-				stock().transaction(() -> item.sold++);
+				stock().transaction(() -> stock().write(item.sold + 1));
 			})))).isInstanceOf(OptimisticLockingFailureException.class);
 			assertThat(sold()).isOne();
 		}
@@ -188,6 +190,22 @@ class WitnessIT {
 	@Nested
 	class H2 extends Contract implements OnDatabase.H2 {
 
+		/** {@code SnapshotIT} shows the effect on real servers. */
+		@Test
+		void lateLockComparesEntitiesFromBeforeTransactionAtOnceWithDialectOfMySql() {
+			with(application().properties("spring.jpa.database-platform=org.hibernate.dialect.MySQLDialect",
+					"spring.jpa.properties.hibernate.generate_statistics=true"), () -> inView(() -> {
+						item();
+						Statistics statistics = entities().unwrap(Session.class).getSessionFactory().getStatistics();
+						statistics.clear();
+						stock().transaction(() -> stock().locked(() -> {
+							assertThat(statistics.getPrepareStatementCount()).isOne();
+							item();
+							assertThat(statistics.getPrepareStatementCount()).isOne();
+						}));
+					}));
+		}
+
 	}
 
 	@Nested
@@ -200,6 +218,17 @@ class WitnessIT {
 				readOnly(() -> jdbc().execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ"));
 				sale.run();
 				stock().transaction(stock()::sell);
+			}));
+		}
+
+		@Test
+		void leavesCursorOfRequestOpenWithoutAutoCommit() {
+			this.admin.execute("INSERT INTO item VALUES (2, 0), (3, 0), (4, 0)");
+			with(application().properties("spring.datasource.hikari.auto-commit=false"), () -> inView(() -> {
+				Session session = entities().unwrap(Session.class);
+				try (Stream<Item> items = session.createQuery("FROM sold_item", Item.class).setFetchSize(1).stream()) {
+					assertThat(items.map((item) -> this.redlock.using("item", (lock) -> item.id))).hasSize(4);
+				}
 			}));
 		}
 

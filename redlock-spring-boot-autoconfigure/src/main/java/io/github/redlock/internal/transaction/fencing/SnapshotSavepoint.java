@@ -69,13 +69,13 @@ public final class SnapshotSavepoint {
 	}
 
 	/** Run queries, and then roll back to this savepoint. */
-	public <T> T discardAfter(Supplier<T> queries) {
+	<T> T discardAfter(Supplier<T> queries) {
 		T result = queries.get();
 		rollBack();
 		return result;
 	}
 
-	void rollBack() {
+	public void rollBack() {
 		try {
 			if (this.savepoint != null) {
 				this.connection.rollback(this.savepoint);

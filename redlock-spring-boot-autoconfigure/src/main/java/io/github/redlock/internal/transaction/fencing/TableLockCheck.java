@@ -18,8 +18,8 @@ import io.github.redlock.internal.core.options.MessageValues;
 final class TableLockCheck {
 
 	/**
-	 * Finds the tables that this transaction has locked against writers. It omits those
-	 * whose catalog row the transaction has written, as {@code TRUNCATE} and
+	 * Finds the tables that this transaction has locked as a whole. It omits those whose
+	 * catalog row the transaction has written, as {@code TRUNCATE} and
 	 * {@code CREATE TABLE} do. Druid's wall filter rejects {@code pg_backend_pid()}, so
 	 * the query finds its own process by the transaction ID of age zero.
 	 */
@@ -27,7 +27,7 @@ final class TableLockCheck {
 			SELECT c.relname FROM pg_locks l JOIN pg_class c ON c.oid = l.relation
 			WHERE l.pid IN (SELECT pid FROM pg_locks WHERE age(transactionid) = 0 AND granted)
 			AND c.relkind = 'r' AND c.relpersistence <> 't' AND age(c.xmin) > 0
-			AND l.mode IN ('ShareLock', 'ShareRowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock')""";
+			AND l.mode NOT IN ('AccessShareLock', 'RowShareLock', 'RowExclusiveLock', 'SIReadLock')""";
 
 	private final FencingTable table;
 
@@ -47,7 +47,7 @@ final class TableLockCheck {
 		for (String name : this.table.query(LOCKED_TABLES)) {
 			if (!this.earlier.contains(name)) {
 				throw new IllegalStateException("Cannot commit: this transaction has locked the table "
-						+ MessageValues.format(name) + ", with LOCK TABLE or a DDL statement, after the fencing token"
+						+ MessageValues.format(name) + ", with LOCK TABLE, ANALYZE or DDL, after the fencing token"
 						+ " had taken its snapshot. It may have missed the commits for which it has waited. Use READ"
 						+ " COMMITTED isolation. Alternatively, set fenced = false, and call"
 						+ " CurrentLock.get().fenceTransaction() directly after locking the table");

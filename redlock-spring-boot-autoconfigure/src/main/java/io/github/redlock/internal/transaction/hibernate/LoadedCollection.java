@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -72,6 +73,26 @@ record LoadedCollection(EntityEntry owner, CollectionType type, CollectionPersis
 			}
 		});
 		return written.get();
+	}
+
+	/**
+	 * Return whether the elements store the association, so that the application need not
+	 * maintain this collection.
+	 */
+	boolean isInverse() {
+		return this.persister.isInverse() || (this.persister.isOneToMany()
+				&& Columns.areWrittenBy(this.persister.getAttributeMapping().getKeyDescriptor().getKeyPart(),
+						this.persister.getElementPersister(), (attribute) -> true));
+	}
+
+	/** Return whether a set or a map finds each of its keys, whose values can change. */
+	boolean findsItsKeys() {
+		Object keys = (this.contents instanceof Map<?, ?> map) ? map.keySet() : this.contents;
+		return !(keys instanceof Set<?> set) || set.stream().allMatch(set::contains);
+	}
+
+	String name() {
+		return this.persister.getAttributeMapping().getAttributeName();
 	}
 
 	private static void visit(Type[] types, @Nullable Object[] values, PersistenceContext context,

@@ -5,11 +5,13 @@
 
 package io.github.redlock.internal.transaction.hibernate;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -40,6 +42,8 @@ final class OlderEntities {
 
 	private final Map<EntityEntry, Object> entities = new LinkedHashMap<>();
 
+	private final List<EntityComparison> matched = new ArrayList<>();
+
 	OlderEntities(SessionImplementor session, RecentLoads loads) {
 		this.session = session;
 		this.loads = loads;
@@ -54,6 +58,14 @@ final class OlderEntities {
 			}
 		}
 		return this;
+	}
+
+	/** Return those of the entities that were read since a sequence number. */
+	Set<EntityEntry> readSince(long sequence) {
+		return this.entities.keySet()
+			.stream()
+			.filter((entry) -> !EntityNotes.of(entry).isOlderThan(sequence))
+			.collect(Collectors.toSet());
 	}
 
 	/** Add an entity if it was read before a sequence number. */
@@ -82,11 +94,29 @@ final class OlderEntities {
 		this.entities.keySet().forEach((entry) -> queue.removeSubselect(entry.getEntityKey()));
 		try {
 			failUnlessDeleted(compare(Purpose.UPDATE), (entry) -> true);
+			if (this.matched.stream().anyMatch(EntityComparison::hasUpdates)) {
+				copyValues();
+			}
 		}
 		catch (OptimisticLockingFailureException ex) {
 			// As a rollback would, so that a retry in the same request can succeed.
 			this.session.clear();
 			throw ex;
+		}
+	}
+
+	/** Fail if a new value changes a hash code, so that a set loses its element. */
+	private void copyValues() {
+		List<LoadedCollection> intact = this.matched.stream()
+			.flatMap((each) -> each.collections.stream())
+			.filter(LoadedCollection::findsItsKeys)
+			.toList();
+		this.matched.stream().filter(EntityComparison::hasUpdates).forEach(EntityComparison::update);
+		for (LoadedCollection each : intact) {
+			if (!each.findsItsKeys()) {
+				throw Conflicts.outdated(each.owner(), "a value has changed on which the hash code or the order of an"
+						+ " element of its collection '" + each.name() + "' depends");
+			}
 		}
 	}
 
@@ -100,12 +130,9 @@ final class OlderEntities {
 	/**
 	 * Fail for a changed entity that matches a filter. Any other that differs fails when
 	 * it is used.
-	 * @return whether any entity differs
 	 */
-	boolean checkOnly(Predicate<EntityEntry> filter) {
-		Map<EntityEntry, String> differences = compare(Purpose.READ);
-		failUnlessDeleted(differences, filter);
-		return !differences.isEmpty();
+	void checkOnly(Predicate<EntityEntry> filter) {
+		failUnlessDeleted(compare(Purpose.READ), filter);
 	}
 
 	private static void failUnlessDeleted(Map<EntityEntry, String> differences, Predicate<EntityEntry> filter) {
@@ -149,14 +176,15 @@ final class OlderEntities {
 				EntityNotes notes = EntityNotes.of(comparison.entry);
 				String difference = comparison.run(purpose);
 				if (difference != null) {
-					differences.merge(comparison.entry, difference,
-							(first, second) -> first.equals(EntityComparison.DELETED) ? second : first);
-					notes.markOutdated();
+					notes.markOutdated(differences
+						.merge(comparison.entry, difference,
+								(first, second) -> first.equals(EntityComparison.DELETED) ? second : first)
+						.equals(EntityComparison.DELETED));
 					continue;
 				}
 				differences.remove(comparison.entry);
 				notes.markCurrent();
-				notes.updated = purpose == Purpose.UPDATE;
+				this.matched.add(comparison);
 				// The application may clear the session, and then save the entity.
 				this.loads.record(comparison.entity, comparison.entry.getPersister());
 			}

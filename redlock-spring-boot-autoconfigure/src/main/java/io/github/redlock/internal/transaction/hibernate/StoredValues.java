@@ -47,7 +47,7 @@ final class StoredValues {
 	}
 
 	static boolean isStoredAs(Type type, @Nullable Object written, @Nullable Object stored, AttributeValues values) {
-		if (values.same(type, written, stored)) {
+		if (values.same(type, written, stored) || values.same(type, readBack(type, written), stored)) {
 			return true;
 		}
 		if (written == null || stored == null) {
@@ -64,11 +64,22 @@ final class StoredValues {
 						column.convertToRelationalValue(stored), values.session())));
 	}
 
+	/** A converter can, for example, store an empty list as {@code null}. */
+	private static @Nullable Object readBack(Type type, @Nullable Object written) {
+		return (type instanceof BasicType<?> column && column.getValueConverter() != null)
+				? column.convertToDomainValue(column.convertToRelationalValue(written)) : written;
+	}
+
 	private static boolean isStoredAs(BasicType<?> column, @Nullable Object written, @Nullable Object stored,
 			SessionImplementor session) {
 		if (written instanceof BigDecimal before && stored instanceof BigDecimal after) {
 			return after.scale() >= MIN_SCALE
 					&& before.setScale(after.scale(), RoundingMode.HALF_UP).compareTo(after) == 0;
+		}
+		if (written instanceof Double before && stored instanceof Double after && Double.isFinite(before - after)) {
+			BigDecimal decimal = BigDecimal.valueOf(after);
+			return isStoredAs(column, BigDecimal.valueOf(before),
+					decimal.setScale(Math.max(decimal.scale(), MIN_SCALE)), session);
 		}
 		if (written instanceof String before && stored instanceof String after) {
 			// A CHAR column adds or drops spaces, and a JSON column reformats its text.

@@ -1,0 +1,58 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.hibernate;
+
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.IntPredicate;
+
+import org.hibernate.metamodel.mapping.ModelPart;
+import org.hibernate.persister.entity.EntityPersister;
+
+/**
+ * Finds the columns that are mapped twice. A foreign key is often both an association and
+ * a number. Only one of them is written, and Hibernate does not update the other.
+ */
+final class Columns {
+
+	private Columns() {
+	}
+
+	/**
+	 * Return whether an entity writes all columns of another part of the model.
+	 * @param attributes selects the attributes that count besides the ID
+	 */
+	static boolean areWrittenBy(ModelPart part, EntityPersister entity, IntPredicate attributes) {
+		Set<String> written = of(entity.getIdentifierMapping());
+		for (int i = 0; i < entity.getPropertyNames().length; i++) {
+			if (isWritable(entity, i) && isDeclared(entity, i) && attributes.test(i)) {
+				written.addAll(of(entity.getAttributeMapping(i)));
+			}
+		}
+		Set<String> columns = of(part);
+		return !columns.isEmpty() && written.containsAll(columns);
+	}
+
+	static boolean isWritable(EntityPersister entity, int attribute) {
+		return entity.getPropertyInsertability()[attribute] || entity.getPropertyUpdateability()[attribute];
+	}
+
+	/** Hibernate adds an attribute of its own for the key of a parent's collection. */
+	static boolean isDeclared(EntityPersister entity, int attribute) {
+		String name = entity.getPropertyNames()[attribute];
+		return !(name.startsWith("_") && name.endsWith("Backref"));
+	}
+
+	private static Set<String> of(ModelPart part) {
+		Set<String> names = new HashSet<>();
+		part.forEachSelectable((index, column) -> names
+			.add((column.getContainingTableExpression() + "." + column.getSelectionExpression())
+				.toLowerCase(Locale.ROOT)));
+		return names;
+	}
+
+}
