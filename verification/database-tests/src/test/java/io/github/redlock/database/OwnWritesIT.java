@@ -6,6 +6,7 @@
 package io.github.redlock.database;
 
 import java.math.BigDecimal;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 
 import io.github.redlock.support.LogCapture;
 import jakarta.persistence.AttributeConverter;
+import jakarta.persistence.CascadeType;
 import jakarta.persistence.Column;
 import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
@@ -26,11 +28,16 @@ import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
+import jakarta.persistence.JoinTable;
+import jakarta.persistence.ManyToMany;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OneToOne;
 import org.hibernate.Hibernate;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.DynamicInsert;
+import org.hibernate.annotations.SQLRestriction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Nested;
@@ -65,9 +72,10 @@ class OwnWritesIT {
 
 		@Bean
 		PersistenceManagedTypes managedTypes() {
-			return PersistenceManagedTypes.of(Stream.of(Team.class, Player.class, Coach.class, Fan.class, Medal.class)
-				.map(Class::getName)
-				.toArray(String[]::new));
+			return PersistenceManagedTypes
+				.of(Stream.of(Team.class, Player.class, Coach.class, Fan.class, Medal.class, Banner.class)
+					.map(Class::getName)
+					.toArray(String[]::new));
 		}
 
 	}
@@ -86,7 +94,13 @@ class OwnWritesIT {
 		@Convert(converter = BlankAsNull.class)
 		String motto;
 
-		@OneToMany(mappedBy = "team")
+		@Column(updatable = false)
+		long tickets;
+
+		@ManyToMany(mappedBy = "favorites")
+		Set<Fan> followers = new HashSet<>();
+
+		@OneToMany(mappedBy = "team", cascade = CascadeType.MERGE)
 		List<Player> players = new ArrayList<>();
 
 		@OneToOne(mappedBy = "team")
@@ -131,12 +145,16 @@ class OwnWritesIT {
 	}
 
 	@Entity(name = "coach")
+	@SQLRestriction("retired IS NULL")
 	static class Coach {
 
 		@Id
 		long id = 1;
 
 		int age;
+
+		@Column(insertable = false, updatable = false)
+		Boolean retired;
 
 		@OneToOne
 		Team team;
@@ -156,6 +174,11 @@ class OwnWritesIT {
 		@ManyToOne
 		@JoinColumn(name = "team_id", insertable = false, updatable = false)
 		Team team;
+
+		@ManyToMany
+		@JoinTable(name = "favorite", joinColumns = @JoinColumn(name = "fan_id"),
+				inverseJoinColumns = @JoinColumn(name = "team_id"))
+		Set<Team> favorites = new HashSet<>();
 
 	}
 
@@ -177,6 +200,19 @@ class OwnWritesIT {
 		public int hashCode() {
 			return Objects.hash(this.id, this.place);
 		}
+
+	}
+
+	@Entity(name = "banner")
+	@Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+	static class Banner {
+
+		@Id
+		long id = 1;
+
+		long views;
+
+		LocalDateTime shown = LocalDateTime.of(2027, 1, 1, 0, 0, 0, 123_456_400);
 
 	}
 
@@ -211,9 +247,9 @@ class OwnWritesIT {
 
 		@BeforeEach
 		void createTeams() {
-			Stream.of("player", "coach", "fan", "medal", "team_seats", "team_prices", "team_notes", "team")
+			Stream.of("favorite", "player", "coach", "fan", "medal", "team_seats", "team_prices", "team_notes", "team")
 				.forEach((table) -> this.admin.execute("DELETE FROM " + table));
-			this.admin.batchUpdate("INSERT INTO team (id, visits, rating) VALUES (1, 0, 0), (2, 0, 0)",
+			this.admin.batchUpdate("INSERT INTO team (id, visits, rating, tickets) VALUES (1, 0, 0, 0), (2, 0, 0, 0)",
 					"INSERT INTO player (id, team_id) VALUES (2, 1)", "INSERT INTO fan (id, team_id) VALUES (2, 1)");
 		}
 
@@ -222,8 +258,9 @@ class OwnWritesIT {
 					named("child with a mirrored association", this::addFan), named("one-to-one", this::addCoach),
 					named("moved child", (team) -> team.players.get(0).team = entities().find(Team.class, 2L)),
 					named("moved number", (team) -> team.fans.get(0).teamId = 2L),
+					named("many-to-many", (team) -> team.fans.get(0).favorites.add(team)),
 					named("converted null", (team) -> team.motto = null),
-					named("rounded double", (team) -> team.rating = 1.104),
+					named("rounded double", (team) -> team.rating = 1.114),
 					named("key without equals", (team) -> team.seats.put(new Seat(), "taken")),
 					named("key with another scale", (team) -> team.prices.put(BigDecimal.TEN, "adult")),
 					named("null element", (team) -> team.notes.add(null)));
@@ -253,15 +290,18 @@ class OwnWritesIT {
 				DELETE FROM player WHERE id = 2 | collection 'players'
 				UPDATE fan SET team_id = 2 WHERE id = 2 | collection 'fans'
 				UPDATE fan SET team_id = 2 WHERE id = 1 | attribute 'team'
+				INSERT INTO favorite (fan_id, team_id) VALUES (3, 1) | collection 'followers'
 				DELETE FROM coach | attribute 'coach'
+				UPDATE coach SET retired = TRUE | attribute 'coach'
 				UPDATE medal SET place = 3 | hash code
 				""")
 		void ownWriteDoesNotHideChangeOfAnotherWriter(String change, String reason) {
 			this.admin.batchUpdate("INSERT INTO coach (id, age, team_id) VALUES (1, 40, 1)",
-					"INSERT INTO medal (id, place, team_id) VALUES (1, 1, 1)");
+					"INSERT INTO medal (id, place, team_id) VALUES (1, 1, 1)", "INSERT INTO fan (id) VALUES (3)");
 			afterWrite((team) -> {
 				team.players.get(0).goals = 1L;
 				team.coach.age++;
+				entities().find(Fan.class, 3L).teamId = 2L;
 				addFan(team);
 			}, (team) -> {
 				this.admin.execute(change);
@@ -282,11 +322,54 @@ class OwnWritesIT {
 			});
 		}
 
+		@Test
+		void newChildGetsValueOfAnotherWriterWithoutFailingItsParent() {
+			afterWrite((team) -> {
+				addPlayer(team);
+				entities().find(Player.class, 1L).goals = 1L;
+			}, (team) -> {
+				this.admin.execute("UPDATE player SET goals = 5");
+				stock().locked(() -> assertThat(entities().find(Player.class, 1L).goals).isEqualTo(5));
+			});
+		}
+
+		@Test
+		void lateLockRejectsSaveThatCascadesToChangedChild() {
+			assertLateLockRejects("UPDATE player SET goals = 5", "'goals'", (team) -> entities().merge(team));
+		}
+
+		@Test
+		void saveDoesNotHideColumnThatItIgnoresFromLaterSearch() {
+			assertLateLockRejects("UPDATE team SET tickets = 5", "'tickets'", (team) -> {
+				entities().merge(team);
+				entities().find(Team.class, 1L);
+			});
+		}
+
+		@Test
+		void cachedTimeThatDatabaseHasRoundedIsNoConflict() {
+			stock().transaction(() -> entities().persist(new Banner()));
+			LogCapture.during(() -> stock().transaction(() -> {
+				Banner banner = entities().find(Banner.class, 1L);
+				stock().locked(() -> banner.views++);
+			}));
+			assertThat(this.admin.queryForObject("SELECT views FROM banner", Long.class)).isOne();
+		}
+
+		private void assertLateLockRejects(String change, String reason, Consumer<Team> use) {
+			afterWrite((team) -> team.visits++, (team) -> {
+				this.admin.execute(change);
+				LogCapture.during(() -> assertThatExceptionOfType(OptimisticLockingFailureException.class)
+					.isThrownBy(() -> stock().transaction(() -> stock().locked(() -> use.accept(team))))
+					.withMessageContaining(reason));
+			});
+		}
+
 		/** Load a team with its collections, write, and go on in the same session. */
 		private void afterWrite(Consumer<Team> write, Consumer<Team> rest) {
 			inView(() -> {
 				Team team = entities().find(Team.class, 1L);
-				Stream.of(team.players, team.fans, team.medals, team.seats, team.prices, team.notes)
+				Stream.of(team.players, team.fans, team.followers, team.medals, team.seats, team.prices, team.notes)
 					.forEach(Hibernate::initialize);
 				stock().transaction(() -> write.accept(team));
 				rest.accept(team);

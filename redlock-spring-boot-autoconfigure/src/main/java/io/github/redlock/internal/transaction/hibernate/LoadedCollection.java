@@ -14,12 +14,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.IntPredicate;
 
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.CollectionEntry;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
+import org.hibernate.metamodel.mapping.EntityValuedModelPart;
+import org.hibernate.metamodel.mapping.ForeignKeyDescriptor;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.ComponentType;
@@ -80,9 +83,24 @@ record LoadedCollection(EntityEntry owner, CollectionType type, CollectionPersis
 	 * maintain this collection.
 	 */
 	boolean isInverse() {
-		return this.persister.isInverse() || (this.persister.isOneToMany()
-				&& Columns.areWrittenBy(this.persister.getAttributeMapping().getKeyDescriptor().getKeyPart(),
-						this.persister.getElementPersister(), (attribute) -> true));
+		return this.persister.isInverse() || isStoredBy((attribute) -> true);
+	}
+
+	/** Return whether some attributes of an element store its link to the owner. */
+	boolean isStoredBy(IntPredicate attributes) {
+		return this.persister.isOneToMany()
+				&& this.persister.getAttributeMapping().getElementDescriptor() instanceof EntityValuedModelPart element
+				&& Columns.areWrittenBy(link().getKeyPart(), element.getEntityMappingType().getEntityPersister(),
+						attributes);
+	}
+
+	/** Return whether this collection writes the join table of another one. */
+	boolean owns(LoadedCollection other) {
+		return !isInverse() && link().getKeyTable().equals(other.link().getKeyTable());
+	}
+
+	private ForeignKeyDescriptor link() {
+		return this.persister.getAttributeMapping().getKeyDescriptor();
 	}
 
 	/** Return whether a set or a map finds each of its keys, whose values can change. */

@@ -183,7 +183,10 @@ final class OlderEntities {
 					continue;
 				}
 				differences.remove(comparison.entry);
-				notes.markCurrent();
+				// A later read must still notice a column that no update writes.
+				if (purpose != Purpose.WRITE || comparison.run(Purpose.READ) == null) {
+					notes.markCurrent();
+				}
 				this.matched.add(comparison);
 				// The application may clear the session, and then save the entity.
 				this.loads.record(comparison.entity, comparison.entry.getPersister());

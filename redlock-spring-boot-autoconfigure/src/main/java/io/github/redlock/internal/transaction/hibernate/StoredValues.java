@@ -77,9 +77,7 @@ final class StoredValues {
 					&& before.setScale(after.scale(), RoundingMode.HALF_UP).compareTo(after) == 0;
 		}
 		if (written instanceof Double before && stored instanceof Double after && Double.isFinite(before - after)) {
-			BigDecimal decimal = BigDecimal.valueOf(after);
-			return isStoredAs(column, BigDecimal.valueOf(before),
-					decimal.setScale(Math.max(decimal.scale(), MIN_SCALE)), session);
+			return isStoredAs(column, BigDecimal.valueOf(before), BigDecimal.valueOf(after), session);
 		}
 		if (written instanceof String before && stored instanceof String after) {
 			// A CHAR column adds or drops spaces, and a JSON column reformats its text.
