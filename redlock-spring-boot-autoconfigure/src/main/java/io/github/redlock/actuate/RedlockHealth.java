@@ -7,6 +7,7 @@ package io.github.redlock.actuate;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -25,10 +26,12 @@ import io.github.redlock.internal.client.Proxies;
  * <p>
  * Only the health details are API. This class can change in a minor release.
  *
- * @param up whether a quorum of nodes is available
+ * @param up whether a quorum of nodes is available, and each fencing table that a locked
+ * transaction needs is usable
  * @param details the health details: {@code state}, {@code availableNodes},
- * {@code totalNodes}, {@code quorum}, {@code quorumMargin}, {@code nodes} and, if node
- * lists are incompatible, {@code conflict}
+ * {@code totalNodes}, {@code quorum}, {@code quorumMargin}, {@code nodes},
+ * {@code conflict} if node lists are incompatible, and {@code fencing} if a fencing table
+ * is unusable
  * @since 1.0.0
  */
 public record RedlockHealth(boolean up, Map<String, Object> details) {
@@ -59,7 +62,13 @@ public record RedlockHealth(boolean up, Map<String, Object> details) {
 		details.put("quorumMargin", status.margin());
 		status.membership().conflict().ifPresent((conflict) -> details.put("conflict", conflict));
 		details.put("nodes", nodes(status));
-		return new RedlockHealth(status.margin() >= 0, details);
+		List<String> obstacles = Proxies.findClient(redlock)
+			.map((client) -> client.scopeContext().fencingObstacles())
+			.orElse(List.of());
+		if (!obstacles.isEmpty()) {
+			details.put("fencing", String.join(" ", obstacles));
+		}
+		return new RedlockHealth(status.margin() >= 0 && obstacles.isEmpty(), details);
 	}
 
 	private static boolean grantsLocks(NodeStatus node) {

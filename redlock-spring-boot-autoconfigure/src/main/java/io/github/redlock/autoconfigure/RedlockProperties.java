@@ -317,7 +317,8 @@ public record RedlockProperties(@DefaultValue("redis") Mode mode, @DefaultValue 
 		 * unquoted identifiers. Must be the same on all instances, so stop all of them to
 		 * change it.
 		 * @param initializeSchema When to create a missing table. If unset, it is created
-		 * unless it would be the first table of its schema or part of a publication.
+		 * unless that could disturb migrations, backups, subscribers or another
+		 * application.
 		 * @param retention Time after which the row of a resource that has not been
 		 * locked again is deleted. This is the longest pause of a holder that fencing
 		 * covers. Must have a unit, and be at least one minute.

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.github.redlock.Redlock;
@@ -86,6 +87,15 @@ public final class DeclaredLocks {
 			qualifiers.add(DEFAULT_MANAGER);
 		}
 		return qualifiers;
+	}
+
+	/**
+	 * Return those {@link #fencedManagers} whose transaction a locked method declares.
+	 */
+	Set<String> declaredManagers() {
+		return fenced().filter((each) -> !each.isReactive() && each.transaction != null)
+			.map(Declaration::qualifier)
+			.collect(Collectors.toSet());
 	}
 
 	/** Find a method whose lock is fenced, but is stored in the Reactor context. */

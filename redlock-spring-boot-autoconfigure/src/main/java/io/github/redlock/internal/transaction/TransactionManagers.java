@@ -207,6 +207,15 @@ final class TransactionManagers {
 		return !this.awaited.isEmpty() || this.known.stream().anyMatch(TransactionListener::mayFence);
 	}
 
+	List<String> fencingObstacles() {
+		return this.known.stream()
+			.map(TransactionListener::fencingObstacle)
+			.filter(Objects::nonNull)
+			.distinct()
+			.sorted()
+			.toList();
+	}
+
 	/** Add a listener to a manager that accepts one, unless it already has its own. */
 	private @Nullable Found listen(@Nullable Object bean, String description) {
 		if (!(bean instanceof PlatformTransactionManager manager

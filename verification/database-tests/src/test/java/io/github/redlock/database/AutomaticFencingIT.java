@@ -84,7 +84,7 @@ class AutomaticFencingIT {
 				this.redis.flushAll();
 				inBackground(this::sellAsRival).join();
 				stock().transaction(() -> stock().write(sold + 10));
-			}));
+			})).withMessageContainingAll("another application", "redlock.key-prefix");
 			assertThat(sold()).isOne();
 		}
 

@@ -5,12 +5,15 @@
 
 package io.github.redlock.database;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 
 import javax.sql.DataSource;
 
 import ch.qos.logback.classic.Level;
+import io.github.redlock.Redlock;
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.actuate.RedlockHealth;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.database.WiringIT.Shop;
@@ -30,6 +33,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
@@ -91,6 +95,23 @@ final class DefaultApplications {
 			.isThrownBy(() -> beans.getBean(Shop.class).book(work))
 			.withMessageContainingAll(parts);
 		verifyNoInteractions(work);
+	}
+
+	static RedlockHealth health(BeanFactory beans) {
+		return RedlockHealth.of(beans.getBean(Redlock.class));
+	}
+
+	/** Wait until the health indicator is down, and names a cause. */
+	static void awaitDown(BeanFactory beans, String... parts) {
+		await().untilAsserted(() -> {
+			RedlockHealth health = health(beans);
+			assertThat(health.up()).isFalse();
+			assertThat(health.details().get("fencing")).asString().contains(parts);
+		});
+	}
+
+	static void awaitUp(BeanFactory beans) {
+		await().atMost(Duration.ofSeconds(30)).until(() -> health(beans).up());
 	}
 
 	static int tokens(DataSource dataSource, String table) {

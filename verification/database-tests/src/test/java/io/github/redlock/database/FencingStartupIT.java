@@ -44,6 +44,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
@@ -63,8 +64,10 @@ import org.springframework.transaction.support.TransactionOperations;
 import static io.github.redlock.database.DefaultApplications.OPT_OUT;
 import static io.github.redlock.database.DefaultApplications.assertBookingFails;
 import static io.github.redlock.database.DefaultApplications.assertFenced;
+import static io.github.redlock.database.DefaultApplications.awaitDown;
 import static io.github.redlock.database.DefaultApplications.book;
 import static io.github.redlock.database.DefaultApplications.embeddedDatabase;
+import static io.github.redlock.database.DefaultApplications.health;
 import static io.github.redlock.database.DefaultApplications.library;
 import static io.github.redlock.database.DefaultApplications.log;
 import static io.github.redlock.database.DefaultApplications.shop;
@@ -189,6 +192,40 @@ class FencingStartupIT {
 			book(context);
 		})).contains("fail until the fencing table can be opened");
 		assertThat(tokens(this.database, TABLE)).isOne();
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { Job.class, Client.class })
+	void staysUpUntilLockedTransactionNeedsTable(Class<?> bean) {
+		DataSource absent = new DriverManagerDataSource("jdbc:h2:mem:absent;IFEXISTS=TRUE");
+		withoutLocks(absent).withBean(bean).run((context) -> {
+			assertThat(health(context).up()).isTrue();
+			assertThatExceptionOfType(DataAccessResourceFailureException.class)
+				.isThrownBy(() -> context.getBean(Redlock.class)
+					.run("seat", (lock) -> Wirings.inTransaction(context.getBean(JdbcTransactionManager.class),
+							mock(Runnable.class))));
+			awaitDown(context, "Cannot connect");
+		});
+	}
+
+	@Test
+	void staysUpIfOnlyDefaultRouteIsUnusable() {
+		shop(router(new DriverManagerDataSource("jdbc:h2:mem:absent;IFEXISTS=TRUE")))
+			.withPropertyValues("redlock.fencing.jdbc.routed-before-transaction=true")
+			.run((context) -> assertThat(health(context).up()).isTrue());
+	}
+
+	@Test
+	void dataSourceWithoutLockIsNeitherTriedNorReported() {
+		DataSource reports = mock();
+		shop(this.database)
+			.withBean("reports", JdbcTransactionManager.class, () -> new JdbcTransactionManager(reports),
+					(definition) -> definition.setAutowireCandidate(false))
+			.run((context) -> {
+				book(context);
+				assertThat(health(context).up()).isTrue();
+			});
+		verifyNoInteractions(reports);
 	}
 
 	@Test

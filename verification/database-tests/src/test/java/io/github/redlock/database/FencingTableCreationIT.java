@@ -8,10 +8,14 @@ package io.github.redlock.database;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.github.redlock.support.DatabaseServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,14 +27,26 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import static io.github.redlock.database.DefaultApplications.OPT_OUT;
 import static io.github.redlock.database.DefaultApplications.assertBookingFails;
 import static io.github.redlock.database.DefaultApplications.assertFenced;
+import static io.github.redlock.database.DefaultApplications.awaitDown;
+import static io.github.redlock.database.DefaultApplications.awaitUp;
 import static io.github.redlock.database.DefaultApplications.book;
+import static io.github.redlock.database.DefaultApplications.library;
 import static io.github.redlock.database.DefaultApplications.log;
 import static io.github.redlock.database.DefaultApplications.shop;
 import static io.github.redlock.database.DefaultApplications.startupFailure;
@@ -90,6 +106,19 @@ class FencingTableCreationIT {
 			this.admin.execute("CREATE TABLE seat (id INT)");
 		}
 
+		static ApplicationContextRunner withJpa(DataSource database, String property, String value) {
+			return library().withBean(WiringIT.Shop.class)
+				.withBean(LocalContainerEntityManagerFactoryBean.class, () -> {
+					LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+					factory.setDataSource(database);
+					factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+					factory.setManagedTypes(PersistenceManagedTypes.of());
+					factory.setJpaPropertyMap(Map.of(property, value));
+					return factory;
+				})
+				.withBean(JpaTransactionManager.class, () -> new JpaTransactionManager());
+		}
+
 		@Test
 		void createsMissingTableOnce() {
 			migrate();
@@ -110,6 +139,84 @@ class FencingTableCreationIT {
 		}
 
 		@Test
+		void opensTableInBackgroundOnceMigrationsHaveRun() {
+			shop(this.database).run((context) -> {
+				awaitDown(context, "first table of its schema");
+				migrate();
+				awaitUp(context);
+				assertThat(tokens(this.database, TABLE)).isZero();
+			});
+		}
+
+		@Test
+		void createsLostTableAgainOnceFormerHoldersHaveExpired() {
+			migrate();
+			shop(this.database).withPropertyValues("redlock.ttl=3s").run((context) -> {
+				book(context);
+				this.admin.execute("DROP TABLE " + TABLE);
+				long start = System.nanoTime();
+				assertBookingFails(context, "is missing");
+				awaitDown(context, "is created again after 3s");
+				awaitUp(context);
+				assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(3));
+				book(context);
+			});
+			assertThat(tokens(this.database, TABLE)).isOne();
+		}
+
+		@Test
+		void lateLocksSucceedAfterOutageAlthoughTheyHoldAllConnections() {
+			migrate();
+			AtomicBoolean down = new AtomicBoolean(true);
+			DataSource late = new DelegatingDataSource(this.database) {
+
+				@Override
+				public Connection getConnection() throws SQLException {
+					if (down.get()) {
+						throw new SQLException("Connection refused");
+					}
+					return super.getConnection();
+				}
+
+			};
+			try (HikariDataSource pool = new HikariDataSource()) {
+				pool.setDataSource(late);
+				pool.setMaximumPoolSize(2);
+				shop(pool).run((context) -> {
+					awaitDown(context, "Cannot connect");
+					down.set(false);
+					awaitUp(context);
+					JdbcTransactionManager manager = context.getBean(JdbcTransactionManager.class);
+					try (Connection last = pool.getConnection()) {
+						Wirings.inTransaction(manager, () -> book(context));
+						assertThat(last.isClosed()).isFalse();
+					}
+				});
+			}
+			assertThat(tokens(this.database, TABLE)).isOne();
+		}
+
+		@Test
+		void opensTableOnPrimaryIfOnlyReadWriteTransactionsGoThere() {
+			migrate();
+			this.server.jdbc().execute("CREATE DATABASE " + this.name + "_replica");
+			AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
+
+				@Override
+				protected Object determineCurrentLookupKey() {
+					return TransactionSynchronizationManager.isActualTransactionActive()
+							&& !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+				}
+
+			};
+			router.setTargetDataSources(
+					Map.of(true, this.database, false, connect(this.name + "_replica", DatabaseServer.USER)));
+			router.afterPropertiesSet();
+			assertFenced(shop(new LazyConnectionDataSourceProxy(router))
+				.withPropertyValues("redlock.fencing.jdbc.routed-before-transaction=true"), this.database, TABLE);
+		}
+
+		@Test
 		void failsToStartWithoutPrimaryKey() {
 			this.admin.execute("CREATE TABLE " + TABLE + COLUMNS.replace(" PRIMARY KEY", ""));
 			assertThat(startupFailure(shop(this.database))).contains("PRIMARY KEY");
@@ -121,6 +228,9 @@ class FencingTableCreationIT {
 	abstract static class ContractWithUsers extends Contract {
 
 		abstract void setReadOnly(boolean readOnly);
+
+		/** Connect as a new user, which may not create tables. */
+		abstract DataSource userOfEmptyDatabase();
 
 		/** Connect as a new user, which has the given privileges on one table. */
 		DataSource userWith(String privileges, String table) {
@@ -160,9 +270,28 @@ class FencingTableCreationIT {
 		}
 
 		@Test
+		void isDownWhileUserMayNotCreateTableAfterLateMigration() {
+			DataSource user = userOfEmptyDatabase();
+			shop(user).run((context) -> {
+				migrate();
+				assertBookingFails(context, "Add this table to your migrations");
+				awaitDown(context, "Add this table to your migrations");
+				this.admin.batchUpdate("CREATE TABLE " + TABLE + COLUMNS, "GRANT ALL ON " + TABLE + " TO " + this.name);
+				awaitUp(context);
+				book(context);
+			});
+		}
+
+		@Test
 		void failsToStartWithoutPrivilegeToInsert() {
 			this.admin.execute("CREATE TABLE " + TABLE + COLUMNS);
-			assertThat(startupFailure(shop(userWith("SELECT, UPDATE, DELETE", TABLE)))).contains("not writable");
+			DataSource user = userWith("SELECT, UPDATE, DELETE", TABLE);
+			String message = startupFailure(shop(user));
+			assertThat(message)
+				.containsPattern("exists, but is not writable.* As (its owner, sa|an administrator), run")
+				.doesNotContain("CREATE TABLE");
+			this.admin.execute(message.replaceAll(".*(GRANT [^;]*);.*", "$1"));
+			assertFenced(shop(user), this.database, TABLE);
 		}
 
 	}
@@ -220,12 +349,75 @@ class FencingTableCreationIT {
 			assertFenced(shop(this.database), this.database, TABLE);
 		}
 
+		@Override
+		DataSource userOfEmptyDatabase() {
+			return userWith("USAGE", "SCHEMA public");
+		}
+
 		@Test
-		void failsToStartIfAllTablesAreInAnotherSchema() {
-			this.admin.batchUpdate("CREATE SCHEMA shop", "CREATE TABLE shop.seat (id INT)");
-			assertThat(startupFailure(shop(this.database))).contains("first table", "redlock.fencing.jdbc.table-name");
-			assertFenced(shop(this.database).withPropertyValues("redlock.fencing.jdbc.table-name=shop." + TABLE),
-					this.database, "shop." + TABLE);
+		void startsWithEmptySchemaBesideTablesOfAnotherService() {
+			this.admin.batchUpdate("CREATE SCHEMA identity", "CREATE TABLE identity.realm (id INT)");
+			shop(this.database).run((context) -> {
+				assertBookingFails(context, "first table", "redlock.fencing.jdbc.table-name");
+				migrate();
+				book(context);
+			});
+			assertThat(tokens(this.database, "public." + TABLE)).isOne();
+		}
+
+		@ParameterizedTest
+		@ValueSource(booleans = { false, true })
+		void doesNotCreateTableBesideThoseOfAnotherOwner(boolean ownsOne) {
+			String owner = this.name + "_owner";
+			DataSource user = userWith("ALL", "SCHEMA public");
+			this.admin.batchUpdate("CREATE USER " + owner, "GRANT ALL ON SCHEMA public TO " + owner);
+			JdbcTemplate migrations = new JdbcTemplate(connect(this.name, owner));
+			migrations.execute("CREATE TABLE seat (id INT)");
+			if (ownsOne) {
+				new JdbcTemplate(user).batchUpdate("CREATE TABLE session (id INT)", "GRANT ALL ON session TO " + owner);
+			}
+			String message = startupFailure(shop(user));
+			assertThat(message).contains("belong to [" + owner + "]");
+			migrations.execute(message.replaceAll(".*(CREATE TABLE IF NOT EXISTS [^;]*);.*", "$1"));
+			migrations.execute("GRANT ALL ON ALL TABLES IN SCHEMA public TO " + this.name);
+			assertFenced(shop(user), this.database, TABLE);
+		}
+
+		@Test
+		void ownerGetsTableBesideCopyOfSuperuser() {
+			DataSource user = userWith("ALL", "SCHEMA public");
+			new JdbcTemplate(user).execute("CREATE TABLE seat (id INT)");
+			this.admin.execute("CREATE TABLE backup AS SELECT * FROM seat");
+			assertFenced(shop(user), this.database, TABLE);
+		}
+
+		@Test
+		void createsNoTableOutsideSchemaOfEntities() {
+			this.admin.batchUpdate("CREATE SCHEMA shop", "CREATE TABLE shop.seat (id INT)",
+					"CREATE TABLE invoice (id INT)");
+			ApplicationContextRunner runner = withJpa(this.database, "hibernate.default_schema", "shop");
+			String name = "redlock.fencing.jdbc.table-name=shop." + TABLE;
+			assertThat(startupFailure(runner)).contains("hibernate.default_schema", name);
+			assertFenced(runner.withPropertyValues(name), this.database, "shop." + TABLE);
+			assertFenced(withJpa(this.database, "hibernate.default_schema", "PUBLIC"), this.database, TABLE);
+			// An existing table stays in use.
+			runner.run(DefaultApplications::book);
+			assertThat(this.admin.queryForObject("SELECT version FROM " + TABLE, Long.class)).isEqualTo(2);
+		}
+
+		@Test
+		void createsLostTableAgainInItsFormerSchema() {
+			migrate();
+			this.admin.batchUpdate("CREATE SCHEMA shared", "CREATE TABLE shared.realm (id INT)",
+					"CREATE TABLE shared." + TABLE + COLUMNS,
+					"ALTER DATABASE " + this.name + " SET search_path = public, shared");
+			shop(this.database).withPropertyValues("redlock.ttl=2s").run((context) -> {
+				this.admin.execute("DROP TABLE " + TABLE);
+				assertBookingFails(context, "is missing");
+				awaitDown(context, "is missing");
+				awaitUp(context);
+			});
+			assertThat(tokens(this.database, "shared." + TABLE)).isZero();
 		}
 
 	}
@@ -236,6 +428,21 @@ class FencingTableCreationIT {
 		@Override
 		void setReadOnly(boolean readOnly) {
 			this.admin.execute("SET GLOBAL read_only = " + readOnly);
+		}
+
+		@Override
+		DataSource userOfEmptyDatabase() {
+			return userWith("SELECT, INSERT, UPDATE, DELETE", this.name + ".*");
+		}
+
+		@Test
+		void asksForQualifiedNameIfUrlHasNoDatabase() {
+			migrate();
+			DataSource none = connect("", DatabaseServer.USER);
+			String name = "redlock.fencing.jdbc.table-name=" + this.name + "." + TABLE;
+			assertThat(startupFailure(shop(none))).contains("the JDBC URL names none", "table-name=");
+			assertThat(startupFailure(withJpa(none, "hibernate.default_catalog", this.name))).contains(name);
+			assertFenced(shop(none).withPropertyValues(name), this.database, TABLE);
 		}
 
 		@Test

@@ -28,9 +28,8 @@ public final class FencingObstacle extends RedlockConfigurationException {
 	private static final String NOT_REQUIRED = " To accept unfenced transactions, do not set redlock.fencing.jdbc.enabled=true. To"
 			+ " fence no database at all, set redlock.fencing.jdbc.enabled=false.";
 
-	private static final String CHECK_DATABASE = "Check the data source, and that the database is running. If the pool is"
-			+ " exhausted, acquire the lock before the transaction begins, because opening the table inside a transaction"
-			+ " takes a second connection.";
+	private static final String CHECK_DATABASE = "Check the data source, that the database is running, and that the pool"
+			+ " has a free connection.";
 
 	private final Kind kind;
 
@@ -74,10 +73,12 @@ public final class FencingObstacle extends RedlockConfigurationException {
 	}
 
 	static FencingObstacle unreachable(Exception cause) {
-		String action = (SqlErrors.find(cause) != null) ? CHECK_DATABASE
-				: "Check the data source. If it needs a current tenant, give each tenant a fencing table, and set"
-						+ " redlock.fencing.jdbc.routed-before-transaction=true (see Fencing reference in the reference documentation).";
-		return new FencingObstacle(Kind.TEMPORARY,
+		boolean unrouted = SqlErrors.find(cause) == null;
+		String action = unrouted
+				? "Check the data source. If it needs a current tenant, give each tenant a fencing table, and set"
+						+ " redlock.fencing.jdbc.routed-before-transaction=true (see Fencing reference in the reference documentation)."
+				: CHECK_DATABASE;
+		return new FencingObstacle(unrouted ? Kind.UNROUTED : Kind.TEMPORARY,
 				"Cannot connect to the database of the fencing table: " + firstLine(cause) + ".", action, cause);
 	}
 
@@ -93,6 +94,28 @@ public final class FencingObstacle extends RedlockConfigurationException {
 				"Connect to a writable database. If the locked method only reads, give it"
 						+ " @Transactional(readOnly = true), which needs no token.",
 				cause);
+	}
+
+	static FencingObstacle denied(FencingStatements sql, String grant, Exception cause) {
+		return new FencingObstacle(Kind.PERMANENT,
+				"The fencing table " + sql.table + " exists, but is not writable: " + firstLine(cause) + ".", grant,
+				cause);
+	}
+
+	/** Ask for a qualified name, because the default schema is no place for the table. */
+	static FencingObstacle needsName(FencingStatements sql, String problem, String schema) {
+		return new FencingObstacle(Kind.PERMANENT, "The fencing table " + sql.table + " " + problem + ".",
+				"Qualify its name with the schema of the application's tables, as in redlock.fencing.jdbc.table-name="
+						+ MessageValues.format(sql.name.in(schema)) + ".",
+				null);
+	}
+
+	/** Explain why a transaction could not use a table that was open. */
+	static FencingObstacle ofOpenTable(FencingStatements sql, Exception failure) {
+		// MySQL also denies access to a missing table.
+		return (SqlErrors.isDenied(SqlErrors.find(failure)) && sql.dialect == FencingDialect.POSTGRESQL) ? denied(sql,
+				"As its owner, grant SELECT, INSERT, UPDATE and DELETE on it to the transaction's user or role.",
+				failure) : of(sql, failure);
 	}
 
 	/** Explain the failure of a statement that checks, creates or writes the table. */
@@ -141,6 +164,11 @@ public final class FencingObstacle extends RedlockConfigurationException {
 		 * transactions fail until then.
 		 */
 		TEMPORARY,
+
+		/**
+		 * Like {@link #TEMPORARY}, but the data source seems to need a current tenant.
+		 */
+		UNROUTED,
 
 		/** The startup fails or, if it is over, each locked transaction does. */
 		PERMANENT

@@ -8,11 +8,16 @@ package io.github.redlock.internal.transaction.fencing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
 
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** The SQL for one {@link FencingTable}, in the dialect of its database. Immutable. */
 final class FencingStatements {
@@ -36,6 +41,9 @@ final class FencingStatements {
 
 	/** The configured name of the table. */
 	final FencingTableName name;
+
+	/** The schema that {@link #in} has added to an unqualified name. */
+	final @Nullable String foundIn;
 
 	/** The name as the statements write it. */
 	final String table;
@@ -86,10 +94,12 @@ final class FencingStatements {
 	private final String oldKeys;
 
 	FencingStatements(FencingDialect dialect, FencingTableName name) {
-		this(dialect, name, name.value());
+		this(dialect, name, null);
 	}
 
-	private FencingStatements(FencingDialect dialect, FencingTableName name, String table) {
+	private FencingStatements(FencingDialect dialect, FencingTableName name, @Nullable String schema) {
+		String table = name.in((schema != null) ? dialect.quote(schema) : null);
+		this.foundIn = schema;
 		this.dialect = dialect;
 		this.name = name;
 		this.table = table;
@@ -172,7 +182,7 @@ final class FencingStatements {
 
 	/** Return the statements for the unqualified table of the given schema. */
 	FencingStatements in(String schema) {
-		return new FencingStatements(this.dialect, this.name, this.name.in(this.dialect.quote(schema)));
+		return new FencingStatements(this.dialect, this.name, schema);
 	}
 
 	/** Return the statement that creates the table, on one line. */
@@ -233,6 +243,19 @@ final class FencingStatements {
 	String lockUnlocked(int keys, long token) {
 		return "SELECT resource_key FROM " + this.table + " WHERE token < " + token + " AND resource_key IN ("
 				+ parameters(keys) + ") FOR UPDATE SKIP LOCKED";
+	}
+
+	/** Return the schema in which {@link #create} would put the table. */
+	@Nullable String schemaIn(Connection connection) throws SQLException {
+		if (this.qualified) {
+			return (this.foundIn != null) ? this.foundIn : this.name.storedSchema(connection.getMetaData());
+		}
+		return currentSchema(connection);
+	}
+
+	@Nullable String currentSchema(Connection connection) {
+		return new JdbcTemplate(new SingleConnectionDataSource(connection, true))
+			.queryForObject("SELECT " + this.dialect.currentSchema(), String.class);
 	}
 
 }

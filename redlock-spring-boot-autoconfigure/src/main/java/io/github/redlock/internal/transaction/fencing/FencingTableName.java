@@ -55,6 +55,10 @@ public record FencingTableName(String value) {
 		return metadata.storesLowerCaseIdentifiers() ? schema.toLowerCase(Locale.ROOT) : schema;
 	}
 
+	String unqualified() {
+		return this.value.substring(this.value.indexOf('.') + 1);
+	}
+
 	/** Return this name with the given schema in front, if there is one. */
 	String in(@Nullable String schema) {
 		return (schema != null) ? schema + "." + this.value : this.value;

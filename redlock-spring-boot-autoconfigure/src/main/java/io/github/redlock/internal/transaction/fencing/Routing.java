@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
-import jakarta.persistence.EntityManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.framework.Advised;
@@ -21,7 +20,6 @@ import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.target.HotSwappableTargetSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
-import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.ClassUtils;
 
@@ -151,9 +149,8 @@ public final class Routing {
 
 	/** Return whether Hibernate is set to get its connection only at the first query. */
 	private static boolean connectsLazily(PlatformTransactionManager manager) {
-		return ManagedDatabase.JPA && manager instanceof JpaTransactionManager jpa
-				&& jpa.getResourceFactory() instanceof EntityManagerFactory factory && Boolean.parseBoolean(String
-					.valueOf(factory.getProperties().get("hibernate.connection.provider_disables_autocommit")));
+		return Boolean.parseBoolean(String.valueOf(
+				ManagedDatabase.jpaPropertiesOf(manager).get("hibernate.connection.provider_disables_autocommit")));
 	}
 
 }

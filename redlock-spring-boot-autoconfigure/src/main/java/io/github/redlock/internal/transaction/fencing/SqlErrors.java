@@ -19,23 +19,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class SqlErrors {
 
-	/** The states for an unknown table. H2 has three. */
-	private static final Set<String> MISSING_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
+	/** The states for an unknown table, of which H2 has three, or for no database. */
+	private static final Set<String> MISSING_TABLE = Set.of("42P01", "42S02", "42S03", "42S04", "3D000");
 
 	/** MySQL's errors for a read-only server and for a read-only storage engine. */
 	private static final Set<Integer> MYSQL_READ_ONLY = Set.of(1290, 1836);
 
 	private static final int MYSQL_ACCESS_DENIED = 1142;
 
+	private static final int MAX_CAUSES = 20;
+
 	private SqlErrors() {
 	}
 
 	/** Return the driver's exception behind a failure, if any. */
 	static @Nullable SQLException find(@Nullable Throwable failure) {
-		if (failure == null) {
-			return null;
+		Throwable each = failure;
+		// The causes of an application's exception can form a cycle.
+		for (int i = 0; i < MAX_CAUSES && each != null && !(each instanceof SQLException); i++) {
+			each = each.getCause();
 		}
-		return (failure instanceof SQLException error) ? error : find(failure.getCause());
+		return (each instanceof SQLException error) ? error : null;
 	}
 
 	static boolean isMissingTable(@Nullable SQLException error) {
@@ -44,8 +48,11 @@ final class SqlErrors {
 
 	/** Return whether the table is missing, forbidden or read-only. */
 	static boolean isUnusableTable(@Nullable SQLException error) {
-		return isMissingTable(error) || isReadOnly(error) || state(error).equals("42501")
-				|| (error != null && error.getErrorCode() == MYSQL_ACCESS_DENIED);
+		return isMissingTable(error) || isReadOnly(error) || isDenied(error);
+	}
+
+	static boolean isDenied(@Nullable SQLException error) {
+		return state(error).equals("42501") || (error != null && error.getErrorCode() == MYSQL_ACCESS_DENIED);
 	}
 
 	static boolean isReadOnly(@Nullable SQLException error) {

@@ -110,8 +110,8 @@ class MySqlRepliesTests {
 		FencingTable table = open();
 		givenRow(lock.fencingToken() + 1);
 		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource)).executeWithoutResult((status) -> {
-			TransactionFence fence = new TransactionFence(new ManagedDatabase(this.dataSource, true, () -> table),
-					null);
+			TransactionFence fence = new TransactionFence(
+					new ManagedDatabase(this.dataSource, true, () -> table, () -> null), null);
 			LockScope scope = mock(Answers.RETURNS_DEEP_STUBS);
 			given(scope.claim().isFenced()).willReturn(true);
 			given(scope.locks()).willReturn(List.of(lock));
@@ -201,8 +201,8 @@ class MySqlRepliesTests {
 			throw new SQLTimeoutException();
 		});
 		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource)).executeWithoutResult((status) -> {
-			TransactionFence fence = new TransactionFence(new ManagedDatabase(this.dataSource, true, () -> table),
-					null);
+			TransactionFence fence = new TransactionFence(
+					new ManagedDatabase(this.dataSource, true, () -> table, () -> null), null);
 			assertThatExceptionOfType(QueryTimeoutException.class).isThrownBy(() -> fence.fenceHandle(lock))
 				.withMessageContaining("former holder");
 			fence.completed();

@@ -122,7 +122,7 @@ class PostgreSqlRepliesTests {
 			new TransactionTemplate(new DataSourceTransactionManager(this.dataSource))
 				.executeWithoutResult((status) -> {
 					TransactionFence fence = new TransactionFence(
-							new ManagedDatabase(this.dataSource, true, () -> this.table), null);
+							new ManagedDatabase(this.dataSource, true, () -> this.table, () -> null), null);
 					fence.fenceHandle((DefaultLockHandle) lock);
 					work.accept(fence);
 					fence.completed();
