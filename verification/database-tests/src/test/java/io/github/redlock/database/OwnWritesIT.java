@@ -103,6 +103,9 @@ class OwnWritesIT {
 		@OneToMany(mappedBy = "team", cascade = CascadeType.MERGE)
 		List<Player> players = new ArrayList<>();
 
+		@OneToMany(mappedBy = "sponsor")
+		List<Player> sponsored = new ArrayList<>();
+
 		@OneToOne(mappedBy = "team")
 		Coach coach;
 
@@ -134,6 +137,10 @@ class OwnWritesIT {
 		long id = 1;
 
 		Long goals;
+
+		@ManyToOne
+		@JoinTable(name = "sponsorship")
+		Team sponsor;
 
 		@ManyToOne
 		@JoinColumn(name = "team_id")
@@ -247,7 +254,9 @@ class OwnWritesIT {
 
 		@BeforeEach
 		void createTeams() {
-			Stream.of("favorite", "player", "coach", "fan", "medal", "team_seats", "team_prices", "team_notes", "team")
+			Stream
+				.of("favorite", "sponsorship", "player", "coach", "fan", "medal", "team_seats", "team_prices",
+						"team_notes", "team")
 				.forEach((table) -> this.admin.execute("DELETE FROM " + table));
 			this.admin.batchUpdate("INSERT INTO team (id, visits, rating, tickets) VALUES (1, 0, 0, 0), (2, 0, 0, 0)",
 					"INSERT INTO player (id, team_id) VALUES (2, 1)", "INSERT INTO fan (id, team_id) VALUES (2, 1)");
@@ -258,6 +267,7 @@ class OwnWritesIT {
 					named("child with a mirrored association", this::addFan), named("one-to-one", this::addCoach),
 					named("moved child", (team) -> team.players.get(0).team = entities().find(Team.class, 2L)),
 					named("moved number", (team) -> team.fans.get(0).teamId = 2L),
+					named("join table", (team) -> team.players.get(0).sponsor = team),
 					named("many-to-many", (team) -> team.fans.get(0).favorites.add(team)),
 					named("converted null", (team) -> team.motto = null),
 					named("rounded double", (team) -> team.rating = 1.114),
@@ -369,7 +379,9 @@ class OwnWritesIT {
 		private void afterWrite(Consumer<Team> write, Consumer<Team> rest) {
 			inView(() -> {
 				Team team = entities().find(Team.class, 1L);
-				Stream.of(team.players, team.fans, team.followers, team.medals, team.seats, team.prices, team.notes)
+				Stream
+					.of(team.players, team.fans, team.followers, team.sponsored, team.medals, team.seats, team.prices,
+							team.notes)
 					.forEach(Hibernate::initialize);
 				stock().transaction(() -> write.accept(team));
 				rest.accept(team);

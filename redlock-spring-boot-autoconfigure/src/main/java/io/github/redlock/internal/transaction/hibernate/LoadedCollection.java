@@ -88,8 +88,7 @@ record LoadedCollection(EntityEntry owner, CollectionType type, CollectionPersis
 
 	/** Return whether some attributes of an element store its link to the owner. */
 	boolean isStoredBy(IntPredicate attributes) {
-		return this.persister.isOneToMany()
-				&& this.persister.getAttributeMapping().getElementDescriptor() instanceof EntityValuedModelPart element
+		return this.persister.getAttributeMapping().getElementDescriptor() instanceof EntityValuedModelPart element
 				&& Columns.areWrittenBy(link().getKeyPart(), element.getEntityMappingType().getEntityPersister(),
 						attributes);
 	}
