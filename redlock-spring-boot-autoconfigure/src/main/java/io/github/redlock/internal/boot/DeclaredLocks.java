@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
@@ -48,6 +49,9 @@ public final class DeclaredLocks {
 	/** The packages whose classes define this library's beans. */
 	private static final List<String> OWN_PACKAGES = List.of(RedlockProperties.class.getPackageName(),
 			RedlockFactory.class.getPackageName());
+
+	private static final Set<Integer> OPTIONAL_TRANSACTIONS = Set.of(TransactionDefinition.PROPAGATION_SUPPORTS,
+			TransactionDefinition.PROPAGATION_NOT_SUPPORTED, TransactionDefinition.PROPAGATION_NEVER);
 
 	private final ConfigurableListableBeanFactory beanFactory;
 
@@ -93,7 +97,9 @@ public final class DeclaredLocks {
 	 * Return those {@link #fencedManagers} whose transaction a locked method declares.
 	 */
 	Set<String> declaredManagers() {
-		return fenced().filter((each) -> !each.isReactive() && each.transaction != null)
+		return fenced()
+			.filter((each) -> !each.isReactive() && each.transaction != null
+					&& !OPTIONAL_TRANSACTIONS.contains(each.transaction.getPropagationBehavior()))
 			.map(Declaration::qualifier)
 			.collect(Collectors.toSet());
 	}

@@ -208,12 +208,7 @@ final class TransactionManagers {
 	}
 
 	List<String> fencingObstacles() {
-		return this.known.stream()
-			.map(TransactionListener::fencingObstacle)
-			.filter(Objects::nonNull)
-			.distinct()
-			.sorted()
-			.toList();
+		return this.known.stream().map(TransactionListener::fencingObstacle).filter(Objects::nonNull).toList();
 	}
 
 	/** Add a listener to a manager that accepts one, unless it already has its own. */

@@ -58,8 +58,11 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionOperations;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import static io.github.redlock.database.DefaultApplications.OPT_OUT;
 import static io.github.redlock.database.DefaultApplications.assertBookingFails;
@@ -195,7 +198,7 @@ class FencingStartupIT {
 	}
 
 	@ParameterizedTest
-	@ValueSource(classes = { Job.class, Client.class })
+	@ValueSource(classes = { Job.class, Client.class, Facade.class })
 	void staysUpUntilLockedTransactionNeedsTable(Class<?> bean) {
 		DataSource absent = new DriverManagerDataSource("jdbc:h2:mem:absent;IFEXISTS=TRUE");
 		withoutLocks(absent).withBean(bean).run((context) -> {
@@ -206,6 +209,31 @@ class FencingStartupIT {
 							mock(Runnable.class))));
 			awaitDown(context, "Cannot connect");
 		});
+	}
+
+	@Test
+	void staysUpIfLockedMethodUsesManagerWithoutDatabase() {
+		shop(new DriverManagerDataSource("jdbc:h2:mem:absent;IFEXISTS=TRUE"))
+			.withBean("messaging", PlatformTransactionManager.class, () -> mock(PlatformTransactionManager.class),
+					(definition) -> definition.setPrimary(true))
+			.run((context) -> assertThat(health(context).up()).isTrue());
+	}
+
+	@Test
+	void opensTableBehindRouterThatInspectsEachTransaction() {
+		DataSource inspecting = new DelegatingDataSource(this.database) {
+
+			@Override
+			public Connection getConnection() throws SQLException {
+				if (TransactionSynchronizationManager.isActualTransactionActive()) {
+					TransactionSynchronizationManager.registerSynchronization(mock());
+				}
+				return super.getConnection();
+			}
+
+		};
+		assertFenced(shop(new LazyConnectionDataSourceProxy(inspecting))
+			.withPropertyValues("redlock.fencing.jdbc.routed-before-transaction=true"), this.database, TABLE);
 	}
 
 	@Test
@@ -447,6 +475,15 @@ class FencingStartupIT {
 	static class Job {
 
 		@ScheduledLock(name = "report", holdAtLeast = "0s")
+		public void run() {
+		}
+
+	}
+
+	static class Facade {
+
+		@DistributedLock(name = "report")
+		@Transactional(propagation = Propagation.NOT_SUPPORTED)
 		public void run() {
 		}
 

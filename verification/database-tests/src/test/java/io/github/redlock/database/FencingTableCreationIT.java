@@ -8,14 +8,15 @@ package io.github.redlock.database;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.github.redlock.Redlock;
 import io.github.redlock.support.DatabaseServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -52,8 +54,10 @@ import static io.github.redlock.database.DefaultApplications.shop;
 import static io.github.redlock.database.DefaultApplications.startupFailure;
 import static io.github.redlock.database.DefaultApplications.tokens;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verifyNoInteractions;
 
 /** Tests finding, creating and checking the fencing table on real servers. */
 @Tag("long")
@@ -149,19 +153,24 @@ class FencingTableCreationIT {
 		}
 
 		@Test
-		void createsLostTableAgainOnceFormerHoldersHaveExpired() {
+		void createsLostTableAgainWhichRejectsEachEarlierHolder() {
 			migrate();
-			shop(this.database).withPropertyValues("redlock.ttl=3s").run((context) -> {
+			shop(this.database).run((unaware) -> shop(this.database).run((context) -> {
+				Runnable work = mock();
+				assertThatExceptionOfType(OptimisticLockingFailureException.class)
+					.isThrownBy(() -> unaware.getBean(Redlock.class).run("report", (lock) -> {
+						this.admin.execute("DROP TABLE " + TABLE);
+						CompletableFuture.runAsync(() -> assertBookingFails(context, "is missing")).join();
+						awaitDown(context, "is missing");
+						awaitUp(context);
+						Wirings.inTransaction(unaware.getBean(JdbcTransactionManager.class), work);
+					}))
+					.withMessageContaining("before the lost fencing table was created again");
+				verifyNoInteractions(work);
 				book(context);
-				this.admin.execute("DROP TABLE " + TABLE);
-				long start = System.nanoTime();
-				assertBookingFails(context, "is missing");
-				awaitDown(context, "is created again after 3s");
-				awaitUp(context);
-				assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(3));
-				book(context);
-			});
-			assertThat(tokens(this.database, TABLE)).isOne();
+				Wirings.inTransaction(unaware.getBean(JdbcTransactionManager.class), () -> book(unaware));
+			}));
+			assertFenced(shop(this.database), this.database, TABLE);
 		}
 
 		@Test
@@ -384,6 +393,19 @@ class FencingTableCreationIT {
 		}
 
 		@Test
+		void namesOtherPrivilegesThatTableNeeds() {
+			this.admin.batchUpdate("CREATE SCHEMA shop", "CREATE TABLE shop." + TABLE + COLUMNS,
+					"ALTER TABLE shop." + TABLE + " ENABLE ROW LEVEL SECURITY");
+			ApplicationContextRunner runner = shop(userWith("ALL", "shop." + TABLE))
+				.withPropertyValues("redlock.fencing.jdbc.table-name=shop." + TABLE);
+			assertThat(startupFailure(runner)).contains("USAGE on the schema");
+			this.admin.execute("GRANT USAGE ON SCHEMA shop TO " + this.name);
+			assertThat(startupFailure(runner)).contains("disable its row-level security");
+			this.admin.execute("ALTER TABLE shop." + TABLE + " DISABLE ROW LEVEL SECURITY");
+			assertFenced(runner, this.database, "shop." + TABLE);
+		}
+
+		@Test
 		void ownerGetsTableBesideCopyOfSuperuser() {
 			DataSource user = userWith("ALL", "SCHEMA public");
 			new JdbcTemplate(user).execute("CREATE TABLE seat (id INT)");
@@ -398,6 +420,10 @@ class FencingTableCreationIT {
 			ApplicationContextRunner runner = withJpa(this.database, "hibernate.default_schema", "shop");
 			String name = "redlock.fencing.jdbc.table-name=shop." + TABLE;
 			assertThat(startupFailure(runner)).contains("hibernate.default_schema", name);
+			assertThat(startupFailure(runner.withBean("batch", JdbcTransactionManager.class,
+					() -> new JdbcTransactionManager(this.database),
+					(definition) -> definition.setAutowireCandidate(false))))
+				.contains(name);
 			assertFenced(runner.withPropertyValues(name), this.database, "shop." + TABLE);
 			assertFenced(withJpa(this.database, "hibernate.default_schema", "PUBLIC"), this.database, TABLE);
 			// An existing table stays in use.
@@ -411,7 +437,7 @@ class FencingTableCreationIT {
 			this.admin.batchUpdate("CREATE SCHEMA shared", "CREATE TABLE shared.realm (id INT)",
 					"CREATE TABLE shared." + TABLE + COLUMNS,
 					"ALTER DATABASE " + this.name + " SET search_path = public, shared");
-			shop(this.database).withPropertyValues("redlock.ttl=2s").run((context) -> {
+			shop(this.database).run((context) -> {
 				this.admin.execute("DROP TABLE " + TABLE);
 				assertBookingFails(context, "is missing");
 				awaitDown(context, "is missing");

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.InvalidDataAccessResourceUsageException;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -34,6 +35,8 @@ import org.springframework.transaction.TransactionDefinition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Named.named;
 
 /**
@@ -94,9 +97,11 @@ class MySqlRemediesIT extends AbstractItemContract {
 	void writeToTableWithoutTransactionsNeedsInnoDbOrNoFencing(String engine) {
 		this.admin.execute("ALTER TABLE item ENGINE = " + engine);
 		try {
-			assertThatExceptionOfType(InvalidDataAccessResourceUsageException.class)
-				.isThrownBy(() -> stock().locked(stock()::sell))
+			assertThatExceptionOfType(UncategorizedSQLException.class).isThrownBy(() -> stock().locked(stock()::sell))
 				.withMessageContainingAll("ENGINE = InnoDB", "fenced = false");
+			assertThatIllegalStateException().isThrownBy(() -> stock().locked(() -> {
+				throw new IllegalStateException("The sale has failed", catchThrowable(stock()::sell));
+			})).withStackTraceContaining("ENGINE = InnoDB");
 			stock().exempt(stock()::sell);
 		}
 		finally {

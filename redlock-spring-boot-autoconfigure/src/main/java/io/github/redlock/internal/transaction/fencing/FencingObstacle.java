@@ -106,7 +106,8 @@ public final class FencingObstacle extends RedlockConfigurationException {
 	static FencingObstacle needsName(FencingStatements sql, String problem, String schema) {
 		return new FencingObstacle(Kind.PERMANENT, "The fencing table " + sql.table + " " + problem + ".",
 				"Qualify its name with the schema of the application's tables, as in redlock.fencing.jdbc.table-name="
-						+ MessageValues.format(sql.name.in(schema)) + ".",
+						+ MessageValues.format(sql.name.in(schema))
+						+ ". If that schema's name needs quotes, connect to it by default instead.",
 				null);
 	}
 
@@ -130,7 +131,10 @@ public final class FencingObstacle extends RedlockConfigurationException {
 		if (SqlErrors.isTimeout(error)) {
 			return unanswered(failure);
 		}
-		return needsTable(Kind.PERMANENT, sql, "is missing or not writable: " + firstLine(failure), "", failure);
+		return needsTable(Kind.PERMANENT, sql, "is missing or not writable: " + firstLine(failure),
+				(sql.dialect == FencingDialect.POSTGRESQL && SqlErrors.isDenied(error))
+						? " It also needs USAGE on the schema. If the table exists, only grant those privileges." : "",
+				failure);
 	}
 
 	/**

@@ -41,7 +41,8 @@ final class FencingTableCheck {
 	 */
 	private static final int ROW_CHANGED = 2;
 
-	private static final long TOKEN = 2;
+	/** The highest number that is stored without being a real token. */
+	static final long TOKEN = 2;
 
 	private static final long VERSION = 1;
 

@@ -95,8 +95,9 @@ public final class MissingTable {
 	}
 
 	/** Explain that the table will be created at a later time. */
-	FencingObstacle postponed(String when) {
-		return FencingObstacle.needsTable(Kind.TEMPORARY, this.sql, "is missing, and is created " + when, "", null);
+	FencingObstacle postponed() {
+		return FencingObstacle.needsTable(Kind.TEMPORARY, this.sql,
+				"is missing, and is created once the number of tables in its schema has stopped changing", "", null);
 	}
 
 	private @Nullable FencingObstacle harm() {

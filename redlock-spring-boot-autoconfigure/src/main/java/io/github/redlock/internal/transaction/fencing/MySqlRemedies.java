@@ -6,11 +6,13 @@
 package io.github.redlock.internal.transaction.fencing;
 
 import java.sql.SQLException;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.InvalidDataAccessResourceUsageException;
+import org.springframework.jdbc.UncategorizedSQLException;
 
 /**
  * Explains the errors that fencing causes in a correct application on MySQL or MariaDB.
@@ -22,6 +24,11 @@ public final class MySqlRemedies {
 
 	/** The error ER_GTID_UNSAFE_NON_TRANSACTIONAL_TABLE. */
 	private static final int MIXED_ENGINES = 1785;
+
+	private static final String ENGINE_REMEDY = "A fenced transaction cannot write a MyISAM or MEMORY table while MySQL"
+			+ " enforces GTID consistency, because it has stored its token in an InnoDB table. Convert that table with"
+			+ " ALTER TABLE ... ENGINE = InnoDB. Alternatively, set fenced = false on the lock, because no rollback can"
+			+ " protect such a table";
 
 	private MySqlRemedies() {
 	}
@@ -54,19 +61,22 @@ public final class MySqlRemedies {
 	}
 
 	/**
-	 * Return a better exception for the failed work of a fenced lock, if there is one.
+	 * Explain the failed work of a fenced lock. The type of its exception never changes,
+	 * because the application may catch it.
+	 * @return an exception with a better message, if there is one
 	 */
 	public static @Nullable RuntimeException forFencedWork(Throwable failure) {
 		SQLException error = SqlErrors.find(failure);
 		if (error == null || error.getErrorCode() != MIXED_ENGINES || !"HY000".equals(error.getSQLState())
-				|| failure instanceof InvalidDataAccessResourceUsageException
-				|| !(failure instanceof RuntimeException)) {
+				|| String.valueOf(failure.getMessage()).startsWith(ENGINE_REMEDY)
+				|| Stream.of(failure.getSuppressed()).anyMatch((each) -> ENGINE_REMEDY.equals(each.getMessage()))) {
 			return null;
 		}
-		return new InvalidDataAccessResourceUsageException("A fenced transaction cannot write a MyISAM or MEMORY table"
-				+ " while MySQL enforces GTID consistency, because it has stored its token in an InnoDB table. Convert"
-				+ " that table with ALTER TABLE ... ENGINE = InnoDB. Alternatively, set fenced = false on the lock,"
-				+ " because no rollback can protect such a table", failure);
+		if (failure instanceof UncategorizedSQLException jdbc) {
+			return new UncategorizedSQLException(ENGINE_REMEDY, jdbc.getSql(), error);
+		}
+		failure.addSuppressed(new InvalidDataAccessResourceUsageException(ENGINE_REMEDY));
+		return null;
 	}
 
 }

@@ -27,6 +27,14 @@ final class SqlErrors {
 
 	private static final int MYSQL_ACCESS_DENIED = 1142;
 
+	private static final int MYSQL_UNKNOWN_DATABASE = 1049;
+
+	/** The states of PostgreSQL and H2. */
+	private static final Set<String> CHECK_VIOLATION = Set.of("23514", "23513");
+
+	/** The errors of MySQL and MariaDB. */
+	private static final Set<Integer> MYSQL_CHECK_VIOLATION = Set.of(3819, 4025);
+
 	private static final int MAX_CAUSES = 20;
 
 	private SqlErrors() {
@@ -48,7 +56,13 @@ final class SqlErrors {
 
 	/** Return whether the table is missing, forbidden or read-only. */
 	static boolean isUnusableTable(@Nullable SQLException error) {
-		return isMissingTable(error) || isReadOnly(error) || isDenied(error);
+		return isMissingTable(error) || isReadOnly(error) || isDenied(error)
+				|| (error != null && error.getErrorCode() == MYSQL_UNKNOWN_DATABASE);
+	}
+
+	static boolean violatesCheck(@Nullable SQLException error) {
+		return error != null
+				&& (CHECK_VIOLATION.contains(state(error)) || MYSQL_CHECK_VIOLATION.contains(error.getErrorCode()));
 	}
 
 	static boolean isDenied(@Nullable SQLException error) {

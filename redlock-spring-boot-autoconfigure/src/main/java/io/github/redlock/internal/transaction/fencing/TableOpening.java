@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.internal.core.concurrent.DaemonThreads;
 import io.github.redlock.internal.core.concurrent.TimeSource;
+import io.github.redlock.internal.core.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.transaction.fencing.FencingObstacle.Kind;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,7 +76,7 @@ public final class TableOpening {
 	private long attemptStart;
 
 	@GuardedBy("this")
-	private boolean retrying;
+	private @Nullable Cancellable nextRetry;
 
 	@GuardedBy("this")
 	private boolean closed;
@@ -135,7 +136,9 @@ public final class TableOpening {
 			Future<FencingTable> earlier = running();
 			if (earlier != null) {
 				try {
-					return earlier.get(WAIT_NANOS, TimeUnit.NANOSECONDS);
+					// The attempt may need the caller's connection, so callers must not
+					// wait one after the other.
+					return earlier.get(WAIT_NANOS - age(), TimeUnit.NANOSECONDS);
 				}
 				catch (ExecutionException | CancellationException ex) {
 					// It may have begun before the obstacle ended, so try again.
@@ -182,17 +185,17 @@ public final class TableOpening {
 	 */
 	synchronized void suspect() {
 		if (!this.routed) {
-			scheduleRetry(0, MIN_DELAY_NANOS);
+			scheduleRetry(Math.max(MIN_DELAY_NANOS - age(), 0));
 		}
 	}
 
-	/** Note the TTL of a lock whose token is about to be stored. */
-	void protects(Duration ttl) {
-		this.rules.protect(ttl);
+	/** Return the time since the latest attempt began. */
+	private synchronized long age() {
+		return this.time.nanoTime() - this.attemptStart;
 	}
 
 	private synchronized @Nullable Future<FencingTable> running() {
-		if (this.attempt != null && this.time.nanoTime() - this.attemptStart > ATTEMPT_NANOS) {
+		if (this.attempt != null && age() > ATTEMPT_NANOS) {
 			this.attempt.cancel(true);
 		}
 		return (this.attempt != null && !this.attempt.isDone()) ? this.attempt : null;
@@ -219,6 +222,7 @@ public final class TableOpening {
 
 	synchronized void close() {
 		this.closed = true;
+		stopRetrying();
 		if (this.attempt != null) {
 			this.attempt.cancel(true);
 		}
@@ -227,11 +231,14 @@ public final class TableOpening {
 	private FencingTable run() {
 		FencingTable known = this.table;
 		try {
-			if (known != null) {
-				known.checkAgain(this.rules::mayCreateAgain);
-				return succeeded(known);
+			if (known == null) {
+				return succeeded(this.opener
+					.apply((missing) -> this.rules.mayCreate(missing, this.waiters.get() > 0, this.hurried)));
 			}
-			return succeeded(this.opener.apply((missing) -> this.rules.mayCreate(missing, this.waiters.get() > 0)));
+			if (!this.routed) {
+				known.checkAgain((missing) -> this.rules.mayCreate(missing, false, false), this.time.wallClockMicros());
+			}
+			return succeeded(known);
 		}
 		catch (FencingObstacle ex) {
 			failed(ex, known);
@@ -245,7 +252,7 @@ public final class TableOpening {
 			logger.info("Opened the fencing table {}", first.description());
 		}
 		this.table = first;
-		this.obstacle = null;
+		stopRetrying();
 		this.rules.reset();
 		return first;
 	}
@@ -261,7 +268,7 @@ public final class TableOpening {
 		FencingObstacle former = this.obstacle;
 		// No retry can find a route for its own thread, or support another database.
 		if (failure.kind() == Kind.UNSUPPORTED || (this.routed && failure.kind() == Kind.UNROUTED)) {
-			this.obstacle = null;
+			stopRetrying();
 			return;
 		}
 		this.obstacle = failure;
@@ -270,23 +277,30 @@ public final class TableOpening {
 			logger.warn("Locked transactions fail until the fencing table can be opened. {}",
 					failure.getLocalizedMessage());
 		}
-		scheduleRetry(MIN_DELAY_NANOS, MIN_DELAY_NANOS);
+		scheduleRetry(MIN_DELAY_NANOS);
 	}
 
-	private synchronized void scheduleRetry(long delay, long nextDelay) {
-		if (!this.retrying) {
-			this.retrying = true;
-			this.time.schedule(delay, () -> retry(delay == 0, nextDelay));
+	private synchronized void scheduleRetry(long delay) {
+		if (this.nextRetry == null) {
+			this.nextRetry = this.time.schedule(delay, () -> retry(delay));
 		}
 	}
 
-	/** Each attempt can cause a line in the log of the pool or the database. */
-	private synchronized void retry(boolean suspected, long delay) {
-		this.retrying = false;
-		this.hurried = false;
-		if (suspected || this.obstacle != null) {
+	/** Slow down, because each attempt can add to the log of the pool or the database. */
+	private synchronized void retry(long delay) {
+		if (this.nextRetry != null) {
+			this.nextRetry = null;
+			this.hurried = false;
 			start();
-			scheduleRetry(delay, Math.min(delay + delay / 4, MAX_DELAY_NANOS));
+			scheduleRetry(Math.min(Math.max(delay + delay / 4, MIN_DELAY_NANOS), MAX_DELAY_NANOS));
+		}
+	}
+
+	private synchronized void stopRetrying() {
+		this.obstacle = null;
+		if (this.nextRetry != null) {
+			this.nextRetry.cancel();
+			this.nextRetry = null;
 		}
 	}
 

@@ -47,10 +47,11 @@ final class TablePrivileges {
 
 	private static String onPostgreSql(JdbcTemplate jdbc, FencingStatements sql) {
 		return jdbc.queryForObject(
-				"SELECT pg_get_userbyid(relowner), quote_ident(current_user), quote_ident(n.nspname) || '.' || quote_ident(relname)"
+				"SELECT pg_get_userbyid(relowner), quote_ident(current_user), quote_ident(n.nspname) || '.' || quote_ident(relname), relrowsecurity"
 						+ " FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = to_regclass(?)",
 				(row, number) -> "As its owner, " + MessageValues.format(row.getString(1)) + ", run: "
-						+ grant(row.getString(3), row.getString(2)),
+						+ grant(row.getString(3), row.getString(2))
+						+ (row.getBoolean(4) ? " Also disable its row-level security." : ""),
 				sql.table);
 	}
 

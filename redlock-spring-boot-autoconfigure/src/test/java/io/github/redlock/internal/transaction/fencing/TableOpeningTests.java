@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.github.redlock.internal.core.concurrent.TimeSource;
+import io.github.redlock.internal.core.concurrent.TimeSource.Cancellable;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,8 +65,9 @@ class TableOpeningTests {
 		given(this.time.nanoTime()).willAnswer((call) -> this.now.get());
 		given(this.time.schedule(anyLong(), any())).willAnswer((call) -> {
 			this.delays.add(Duration.ofNanos(call.getArgument(0)));
-			this.timer.add(call.getArgument(1));
-			return null;
+			Runnable task = call.getArgument(1);
+			this.timer.add(task);
+			return (Cancellable) () -> this.timer.remove(task);
 		});
 		DataSource database = new DriverManagerDataSource("jdbc:h2:" + directory.resolve("shop"));
 		this.jdbc = new JdbcTemplate(database);
@@ -73,8 +75,7 @@ class TableOpeningTests {
 			this.attempts.add(Thread.currentThread());
 			this.beforeAttempt.run();
 			return FencingTable.open(database, FencingTableName.DEFAULT, mayCreate);
-		}, new CreationRules(MissingTable::isSafeToCreate, Map::of, Duration.ofDays(1), this.now::get), false,
-				this.time);
+		}, new CreationRules(MissingTable::isSafeToCreate, Map::of), false, this.time);
 	}
 
 	private void failToOpen() {
@@ -116,8 +117,9 @@ class TableOpeningTests {
 		retry();
 		assertThat(this.opening.obstacle()).isNull();
 		assertThat(this.jdbc.queryForList("SELECT * FROM redlock_fence")).isEmpty();
-		this.timer.remove().run();
 		assertThat(this.timer).isEmpty();
+		this.opening.suspect();
+		assertThat(this.timer).as("check of the open table").hasSize(1);
 	}
 
 	@Test
@@ -154,6 +156,9 @@ class TableOpeningTests {
 		};
 		this.timer.remove().run();
 		await().until(() -> this.attempts.size() == 2);
+		this.now.addAndGet(Duration.ofSeconds(11).toNanos());
+		await("the caller does not wait again").atMost(Duration.ofSeconds(5))
+			.untilAsserted(() -> assertThatExceptionOfType(FencingObstacle.class).isThrownBy(this.opening::open));
 		this.now.addAndGet(Duration.ofMinutes(2).toNanos());
 		retry();
 	}
