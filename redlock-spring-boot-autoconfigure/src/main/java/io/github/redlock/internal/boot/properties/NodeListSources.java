@@ -43,7 +43,8 @@ public final class NodeListSources {
 	/**
 	 * Check the node list with the given property name.
 	 * @throws RedlockConfigurationException if indexed properties in an overriding
-	 * property source replace a longer node list, or if a plain address hides them
+	 * property source replace a longer node list, if a plain address hides them, or if
+	 * the list continues on a line that is ignored
 	 */
 	public static void check(Environment environment, String property) {
 		ConfigurationPropertyName list = ConfigurationPropertyName.adapt(property, '.');
@@ -57,6 +58,9 @@ public final class NodeListSources {
 					: countEntries(source, list);
 			if (firstSize == 0 && (size > 0 || commaSeparated != null)) {
 				checkPlainAddresses(environment, source, list);
+				if (commaSeparated != null) {
+					StrayAddresses.check(environment, commaSeparated);
+				}
 				if (commaSeparated != null || !OVERRIDE_SOURCES.contains(name)) {
 					return;
 				}
