@@ -44,8 +44,8 @@ public final class DaemonThreads {
 	}
 
 	/** Start a thread for optional work, unless the process cannot start another one. */
-	public static void tryStart(String name, Runnable task) {
-		submit((work) -> create(name, work).start(), task);
+	public static boolean tryStart(String name, Runnable task) {
+		return submit((work) -> create(name, work).start(), task);
 	}
 
 	/** Create an executor that runs tasks in order, on a thread that ends when idle. */

@@ -8,6 +8,7 @@ package io.github.redlock.internal.redis.lettuce;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.internal.redis.driver.ConnectionSource;
@@ -118,8 +119,10 @@ public final class LettuceFactorySource extends FactorySource<LettuceConnectionF
 
 	@Override
 	public DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
-		StatefulRedisConnection<byte[], byte[]> socket = (purpose == Purpose.SUBSCRIPTION)
+		Supplier<StatefulRedisConnection<byte[], byte[]>> opener = () -> (purpose == Purpose.SUBSCRIPTION)
 				? client().connectPubSub(ByteArrayCodec.INSTANCE) : client().connect(ByteArrayCodec.INSTANCE);
+		StatefulRedisConnection<byte[], byte[]> socket = isDedicated() ? opener.get()
+				: StaggeredAttempts.connect(node, opener, this::close, readTimeout);
 		// In a dedicated factory, the SilenceTimeout ends a query much earlier.
 		Duration queryTimeout = isDedicated() ? socket.getTimeout() : readTimeout;
 		return new LettuceDriverConnection(socket, readTimeout, queryTimeout, () -> close(socket), this::release);
