@@ -160,15 +160,15 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 		UNHEALTHY,
 
 		/**
-		 * The server has not yet reached the minimum uptime that
-		 * {@code redlock.restart-quarantine} requires.
+		 * The server grants no new lock, because it has not yet reached the uptime that
+		 * {@code redlock.restart-quarantine} requires. The node stays available for held
+		 * locks.
 		 */
 		QUARANTINED,
 
 		/**
-		 * The server has restarted without an append-only file, and grants no new lock
-		 * until its uptime exceeds the default TTL. The node stays available for held
-		 * locks.
+		 * The server may have lost locks in a restart, and grants no new lock until those
+		 * have expired. The node stays available for held locks.
 		 */
 		RESTARTED,
 

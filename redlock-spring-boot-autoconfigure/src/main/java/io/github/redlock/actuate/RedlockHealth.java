@@ -16,10 +16,10 @@ import java.util.concurrent.TimeoutException;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus;
-import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.Proxies;
+import io.github.redlock.internal.core.node.LockNode.Pause;
 
 /**
  * The health of a node set, independent of the Spring Boot version.
@@ -72,7 +72,7 @@ public record RedlockHealth(boolean up, Map<String, Object> details) {
 	}
 
 	private static boolean grantsLocks(NodeStatus node) {
-		return node.available() && node.reason().filter(FailureReason.RESTARTED::equals).isEmpty();
+		return node.available() && node.reason().filter(Pause::isReason).isEmpty();
 	}
 
 	private static RedlockStatus probe(Redlock redlock, Map<String, Object> details) {

@@ -45,11 +45,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param commandTimeout Timeout for the response of a node. Should be much shorter than
  * the TTL. By default, 2s, but a set of three or more nodes gives up a connection on
  * which the server is silent after 1.2s.
- * @param restartQuarantine Minimum uptime of a Redis server before it counts toward the
- * quorum. A server can lose its data in a restart, and this delay prevents it from
- * granting a lock that is still held. Must be at least the longest TTL in use. Does not
- * apply to a Redis Cluster. When not set, a server that is seen to restart without an AOF
- * grants no new lock for the default TTL. Set to 0 to disable that pause too.
+ * @param restartQuarantine How long a Redis server that has started grants no new lock,
+ * so that the locks that it may have lost expire first. Use the longest TTL. When not
+ * set, the pause lasts for the default TTL, and applies only to a server that is seen to
+ * restart without its data. Set to 0 to disable the pause.
  * @param allowEviction Whether to start although a server can evict keys. Such a server
  * can delete a held lock and grant it to a second caller.
  * @param waitForReplicas Number of replicas that must acknowledge a lock before a node's

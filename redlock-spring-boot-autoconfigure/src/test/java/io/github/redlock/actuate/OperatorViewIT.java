@@ -196,20 +196,19 @@ class OperatorViewIT {
 	void healthAndMetricsReportQuarantinedNode() throws Exception {
 		start("redlock.restart-quarantine=4s", "redlock.ttl=4s");
 		await().atMost(Duration.ofSeconds(30))
-			.untilAsserted(() -> assertThat(get("/health/redlock")).contains("\"availableNodes\":3"));
+			.untilAsserted(() -> assertThat(get("/health/redlock")).contains("\"state\":\"HEALTHY\""));
 		this.servers.server(0).kill();
 		this.servers.server(0).start();
 		MeterRegistry meters = this.context.getBean(MeterRegistry.class);
 		await().untilAsserted(() -> {
 			redlock().acquire("a").release();
-			assertThat(get("/health/redlock"))
-				.contains("\"status\":\"UP\"", "\"availableNodes\":2", "\"state\":\"DEGRADED\"",
-						"\"failure\":\"QUARANTINED\"", "was restarted", "redlock.restart-quarantine")
-				.doesNotContain("\"failure\":\"QUARANTINED\",\"available\":true");
+			assertThat(get("/health/redlock")).contains("\"status\":\"UP\"", "\"availableNodes\":3",
+					"\"state\":\"DEGRADED\"", "\"failure\":\"QUARANTINED\"", "was restarted",
+					"redlock.restart-quarantine");
 			assertThat(meters.get("redlock.nodes.quarantined").gauge().value()).isEqualTo(1);
 		});
 		await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
-			assertThat(get("/health/redlock")).contains("\"availableNodes\":3");
+			assertThat(get("/health/redlock")).contains("\"state\":\"HEALTHY\"");
 			assertThat(meters.get("redlock.nodes.quarantined").gauge().value()).isZero();
 		});
 	}

@@ -125,8 +125,6 @@ class BuilderIT {
 		assertRejected(() -> Redlock.builder().build(), "Add at least one Redis node");
 		assertRejected(() -> Redlock.builder().node("http://user:secret@host"), "nodes[0].url");
 		assertRejected(() -> Redlock.builder().node("redis://user:secret@host:70000"), "70000");
-		assertRejected(() -> Redlock.builder().node(url(0)).restartQuarantine(Duration.ofSeconds(1)).build(),
-				"quarantine");
 		assertThatIllegalArgumentException().isThrownBy(() -> Redlock.builder().connectTimeout(Duration.ZERO))
 			.withMessageContaining("connectTimeout");
 	}

@@ -12,13 +12,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.actuate.RedlockHealth;
 import io.github.redlock.adapter.RedlockLockProvider;
-import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.internal.client.DefaultRedlock;
@@ -27,7 +25,6 @@ import io.github.redlock.support.RedisServer;
 import io.github.redlock.support.ShortShutdown;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +36,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
 /** Tests for the handling of unsafe or restricted deployments. */
@@ -91,42 +87,6 @@ class DeploymentChecksIT {
 	}
 
 	@Test
-	void rejectsQuarantineBelowConfiguredOrAnnotatedTtl() {
-		this.runner.withPropertyValues("redlock.restart-quarantine=20s")
-			.run((context) -> assertThat(context).getFailure()
-				.hasStackTraceContaining("20000ms is shorter than redlock.ttl"));
-		this.runner.withPropertyValues("redlock.restart-quarantine=30s")
-			.withBean(Job.class)
-			.run((context) -> assertThat(context).getFailure()
-				.hasStackTraceContaining("TTL 60000ms exceeds redlock.restart-quarantine"));
-	}
-
-	@Test
-	void rejectsProgrammaticTtlAboveQuarantine() {
-		this.runner.withPropertyValues("redlock.restart-quarantine=30s")
-			.run((context) -> assertThatIllegalArgumentException()
-				.isThrownBy(() -> context.getBean(Redlock.class).acquire("a", Duration.ofSeconds(31)))
-				.withMessageContaining("TTL 31000ms exceeds redlock.restart-quarantine"));
-	}
-
-	@Test
-	@Tag("long")
-	void rejectsExtensionAboveQuarantineButNotMinimumHoldTime() {
-		Duration quarantine = Duration.ofSeconds(2);
-		this.runner.withPropertyValues("redlock.restart-quarantine=2s", "redlock.ttl=2s").run((context) -> {
-			LockOptions options = LockOptions.builder()
-				.waitTime(Duration.ofSeconds(20))
-				.holdAtLeast(Duration.ofSeconds(7))
-				.build();
-			LockHandle lock = context.getBean(Redlock.class).acquire("a", options);
-			assertThatIllegalArgumentException().isThrownBy(() -> lock.extend(quarantine.plusMillis(1)))
-				.withMessageContaining("TTL 2001ms exceeds");
-			lock.extend(quarantine).releaseAfter(Duration.ofSeconds(10));
-			assertThat(this.opened.add(this.server.connect()).pttl("redlock:a")).isGreaterThan(quarantine.toMillis());
-		});
-	}
-
-	@Test
 	void lockReleasedLateInShutdownLeavesNoKey() {
 		this.runner.run((context) -> {
 			DefaultRedlock redlock = context.getBean(DefaultRedlock.class);
@@ -153,14 +113,6 @@ class DeploymentChecksIT {
 			.run((context) -> context.getBean(Redlock.class).acquire("a").extend(Duration.ofMinutes(10)));
 		persistent.restartWithDefaultUser(rules.split(" "));
 		assertThat(this.opened.add(persistent.connect()).ttl("redlock:a")).isGreaterThan(300);
-	}
-
-	static class Job {
-
-		@DistributedLock(name = "job", ttl = 60_000)
-		public void run() {
-		}
-
 	}
 
 }

@@ -97,7 +97,10 @@ class NodeErrorIT extends AbstractQuorumIT {
 
 	/** Create a client that connects through proxies. */
 	private DefaultRedlock throughProxies(int size) {
-		RedisLockNodes nodes = TestConnections.nodes("redlock:");
+		return throughProxies(size, TestConnections.nodes("redlock:"));
+	}
+
+	private DefaultRedlock throughProxies(int size, RedisLockNodes nodes) {
 		for (int i = 0; i < size; i++) {
 			TcpProxy proxy = new TcpProxy(this.servers.server(i).port());
 			this.proxies.add(proxy);
@@ -134,10 +137,10 @@ class NodeErrorIT extends AbstractQuorumIT {
 	}
 
 	@Test
-	void reconnectsToNewPrimaryAfterFailover(@TempDir Path data) {
-		// The new primaries were never replicas, so they would pause without an AOF.
-		start(6, RedisServer.aofArguments(data));
-		DefaultRedlock redlock = throughProxies(3);
+	void reconnectsToNewPrimaryAfterFailover() {
+		start(6);
+		// The new primaries were never replicas, so they would pause.
+		DefaultRedlock redlock = throughProxies(3, TestConnections.nodes("redlock:", Duration.ZERO));
 		redlock.acquire("a", TTL).close();
 		for (int i = 0; i < 3; i++) {
 			int newPrimary = this.servers.server(3 + i).port();
@@ -383,12 +386,12 @@ class NodeErrorIT extends AbstractQuorumIT {
 		DefaultRedlock other = quarantining(Duration.ofMinutes(10));
 		assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> other.acquire("a", TTL))
 			.satisfies((ex) -> assertThat(ex.getReason()).isEqualTo(LockNotAcquiredException.Reason.NO_QUORUM));
-		assertThat(this.servers.holding("redlock:a")).isEqualTo(1);
 		assertThat(availabilityWarnings())
 			.anySatisfy((message) -> assertThat(message).contains("was restarted", "redlock.restart-quarantine"));
-		assertThat(held.isValid()).isTrue();
-		// Do not check the result of the release. Two nodes have lost the key, so the
-		// result depends on the order in which the nodes respond.
+		// The holder may or may not have repaired the first node before the second one
+		// stopped.
+		await().until(
+				() -> held.isValid() ? this.servers.holding("redlock:a") == 3 : this.servers.holding("redlock:a") == 0);
 		held.release();
 		await().atMost(Duration.ofSeconds(20)).ignoreExceptions().untilAsserted(() -> {
 			try (LockHandle lock = redlock.acquire("b")) {

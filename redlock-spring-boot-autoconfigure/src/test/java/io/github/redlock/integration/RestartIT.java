@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
@@ -55,7 +56,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-/** Tests for the pause of a server that restarts without an AOF. */
+/** Tests for the pause of a server that may have lost locks in a restart. */
 @Timeout(60)
 class RestartIT {
 
@@ -64,6 +65,11 @@ class RestartIT {
 	private static final LockOptions NO_WAIT = LockOptions.builder().waitTime(Duration.ZERO).build();
 
 	private static final LockOptions WAITING = LockOptions.builder().waitTime(Duration.ofSeconds(20)).build();
+
+	private static final LockOptions LONG_LEASE = NO_WAIT.toBuilder()
+		.ttl(Duration.ofMinutes(2))
+		.autoExtend(false)
+		.build();
 
 	@RegisterExtension
 	private final AutoCloseExtension opened = new AutoCloseExtension();
@@ -146,19 +152,125 @@ class RestartIT {
 		});
 	}
 
-	@Test
-	void heldLockSurvivesRollingRestart() {
+	/** The lease is never renewed, so only the restarts can cause the repairs. */
+	@ParameterizedTest
+	@EnumSource
+	void leaseIsRepairedButNotExtendedInRollingRestart(ClientType driver) {
 		RedisServers servers = this.opened.add(new RedisServers(3));
-		run(this.runner.withPropertyValues(servers.properties()), (redlock) -> {
-			LockHandle lock = redlock.acquire("a");
-			for (RedisServer server : servers.servers()) {
-				await().until(() -> lock.extend().isValid() && servers.holding("redlock:a") == 3);
-				restart(server);
-			}
-			await().until(() -> lock.extend().isValid() && servers.holding("redlock:a") == 3);
-			assertNoQuorum(redlock, "b", NO_WAIT).withMessageContaining(CAUSE);
-			assertThat(lock.release()).isTrue();
-			await().until(() -> servers.holding("redlock:a") == 0);
+		run(this.runner.withPropertyValues(servers.properties()).withPropertyValues("redlock.client-type=" + driver),
+				(redlock) -> {
+					LockHandle lock = redlock.acquire("a", LONG_LEASE);
+					long end = System.nanoTime() + LONG_LEASE.ttl().orElseThrow().toNanos();
+					for (RedisServer server : servers.servers()) {
+						await().until(() -> servers.holding("redlock:a") == 3);
+						restart(server);
+						// A request on the closed connection saves the wait for the next
+						// ping.
+						RedlockHealth.of(redlock);
+					}
+					await().until(() -> servers.holding("redlock:a") == 3);
+					long remaining = end - System.nanoTime();
+					assertThat(lock.remainingValidity()).isPositive().isLessThan(Duration.ofNanos(remaining));
+					assertNoQuorum(redlock, "b", NO_WAIT).withMessageContaining(CAUSE);
+					assertThat(lock.release()).isTrue();
+					await().until(() -> servers.holding("redlock:a") == 0);
+				});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "jedis", "lettuce", "shared jedis", "shared lettuce" })
+	void serverThatHasLostItsAofPausesAndHolderLearnsOfLoss(String connection, @TempDir Path data) {
+		RedisServer server = this.opened.add(new RedisServer(RedisServer.aofArguments(data)));
+		run(connectedTo(server, connection), (redlock) -> {
+			LockHandle lock = redlock.acquire("a", LONG_LEASE);
+			server.kill();
+			server.deleteAof();
+			server.start();
+			awaitPause(redlock, "b");
+			assertThat(lock.lost()).succeedsWithin(Duration.ofSeconds(10)).asString().contains("keys are missing");
+		});
+	}
+
+	@Test
+	@Tag("long")
+	void onlyLockWithLongTtlWaitsBeyondDefaultTtl() {
+		RedisServer server = this.opened.add(new RedisServer());
+		run(listing(server.port()).withPropertyValues("redlock.ttl=2s"), (redlock) -> {
+			restart(server);
+			assertLocksWithoutPause(redlock, "a");
+			assertNoQuorum(redlock, "b", LONG_LEASE).withMessageContainingAll(CAUSE, "with a TTL of");
+		});
+	}
+
+	@Test
+	@Tag("long")
+	void quarantineAcceptsLongerTtlAndLetsRepairsThrough() {
+		RedisServers servers = this.opened.add(new RedisServers(3));
+		run(this.runner.withPropertyValues(servers.properties()).withPropertyValues("redlock.restart-quarantine=1s"),
+				(redlock) -> {
+					LockHandle lock = redlock.acquire("a", WAITING.toBuilder().ttl(Duration.ofSeconds(2)).build());
+					lock.extend(Duration.ofMinutes(10));
+					for (RedisServer server : servers.servers()) {
+						await().until(() -> servers.holding("redlock:a") == 3);
+						restart(server);
+					}
+					await().until(() -> servers.holding("redlock:a") == 3);
+					assertNoQuorum(redlock, "b", LONG_LEASE).withMessageContaining("redlock.restart-quarantine");
+					assertThat(lock.release()).isTrue();
+				});
+	}
+
+	@Tag("long")
+	@ParameterizedTest
+	@CsvSource({ "jedis, redlock:", "lettuce, redlock:", "jedis, redlock:{b}:" })
+	void shardPausesOnlyIfItHasLostItsAof(String driver, String prefix) {
+		RedisCluster cluster = this.opened.add(new RedisCluster("--appendonly", "yes"));
+		run(this.runner.withPropertyValues("redlock.client-type=" + driver, "redlock.key-prefix=" + prefix,
+				"redlock.nodes[0].cluster.nodes=127.0.0.1:" + cluster.server(0).port()), (redlock) -> {
+					LockHandle lock = redlock.acquire("{b}held", LONG_LEASE);
+					restart(cluster.server(0));
+					assertLocksWithoutPause(redlock, "{b}");
+					assertThat(lock.isValid()).isTrue();
+					cluster.server(0).kill();
+					cluster.server(0).deleteAof();
+					cluster.server(0).start();
+					awaitPause(redlock, "{b}");
+					assertThat(lock.lost()).succeedsWithin(Duration.ofSeconds(20));
+				});
+	}
+
+	@Test
+	@Tag("long")
+	void notificationsLeaveFormerMasterThatKeepsItsConnections() {
+		RedisServer master = this.opened.add(new RedisServer());
+		RedisReplica replica = this.opened.add(new RedisReplica(master));
+		TcpProxy address = this.opened.add(new TcpProxy(master.port()));
+		RedisReplica.awaitUptime(replica.server());
+		run(listing(address.port()), (redlock) -> {
+			Jedis former = this.opened.add(master.connect());
+			former.set("redlock:a", "other");
+			CompletableFuture<LockHandle> waiter = redlock.acquireAsync("a",
+					LockOptions.builder().waitTime(Duration.ofMinutes(1)).build());
+			await().until(() -> !former.pubsubChannels().isEmpty());
+			address.setTarget(replica.server().port());
+			replica.promote();
+			Jedis promoted = this.opened.add(replica.server().connect());
+			await().atMost(Duration.ofSeconds(20)).until(() -> !promoted.pubsubChannels().isEmpty());
+			waiter.cancel(false);
+		});
+	}
+
+	@Test
+	@Tag("long")
+	void sharedLettuceFactoryRecoversFromSilentEndpoint() {
+		RedisServer server = this.opened.add(new RedisServer());
+		TcpProxy address = this.opened.add(new TcpProxy(server.port()));
+		run(sharing(new LettuceConnectionFactory("127.0.0.1", address.port())), (redlock) -> {
+			address.blackHole(true);
+			address.cut();
+			assertNoQuorum(redlock, "a", NO_WAIT);
+			address.blackHole(false);
+			assertLocksWithoutPause(redlock, "b");
 		});
 	}
 
@@ -190,8 +302,11 @@ class RestartIT {
 	void serverWithAofDoesNotPause(@TempDir Path data) {
 		RedisServer server = this.opened.add(new RedisServer(RedisServer.aofArguments(data)));
 		run(listing(server.port()), (redlock) -> {
+			LockHandle lock = redlock.acquire("held", LONG_LEASE);
 			restart(server);
 			assertLocksWithoutPause(redlock, "a");
+			assertThat(lock.release()).isTrue();
+			assertThat(this.opened.add(server.connect()).ttl("redlock:fence:{0}:marker")).isEqualTo(-1);
 		});
 	}
 

@@ -125,18 +125,6 @@ class UnsafeServerIT {
 		assertLocks(runner);
 	}
 
-	@Test
-	@Tag("long")
-	void quarantineOfClusterIsAcceptedIfAnotherNodeNeedsIt() {
-		String cluster = "redlock.nodes[0].cluster.nodes=127.0.0.1:"
-				+ this.opened.add(new RedisCluster()).server(0).port();
-		String url = "url=redis://127.0.0.1:" + this.opened.add(new RedisServer()).port();
-		ApplicationContextRunner runner = this.runner.withPropertyValues(cluster, "redlock.restart-quarantine=30s");
-		assertFails(runner, "redlock.restart-quarantine has no effect", "Remove the quarantine");
-		assertLocks(runner.withPropertyValues("redlock.sets.other.nodes[0]." + url));
-		runner.withPropertyValues("redlock.nodes[1]." + url).run((context) -> assertThat(context).hasNotFailed());
-	}
-
 	private ApplicationContextRunner listing(RedisServer server) {
 		return this.runner.withPropertyValues("redlock.nodes=127.0.0.1:" + server.port());
 	}

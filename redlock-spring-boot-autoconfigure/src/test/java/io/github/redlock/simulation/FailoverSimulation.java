@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+import io.github.redlock.internal.redis.ServerPolicy;
 import io.github.redlock.internal.redis.SessionLockNode;
 import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.internal.redis.driver.Topology;
@@ -98,6 +99,9 @@ public final class FailoverSimulation implements LongFunction<String> {
 	private static final class Run {
 
 		private static final int EVENTS = 4;
+
+		/** A pause would hide mistakes with replicas. See {@link PauseSimulation}. */
+		private static final ServerPolicy NO_PAUSE = new ServerPolicy(Duration.ZERO, Duration.ZERO, false);
 
 		/** The documented interruption after a replica has left. */
 		private static final long DEPARTURE = 9000;
@@ -335,7 +339,7 @@ public final class FailoverSimulation implements LongFunction<String> {
 
 			private final List<Address> sentinels = new ArrayList<>(SENTINELS);
 
-			private final SessionLockNode node = new SessionLockNode(Run.this.time,
+			private final SessionLockNode node = new SessionLockNode("node", NO_PAUSE, Run.this.time,
 					(Run.this.access == Access.SENTINELS) ? Topology.SENTINEL : Topology.DIRECT, this::connect);
 
 			private final Redlock redlock;

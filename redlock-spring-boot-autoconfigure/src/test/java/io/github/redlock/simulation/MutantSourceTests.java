@@ -23,8 +23,8 @@ class MutantSourceTests {
 
 	private static List<Mutant> all() {
 		return Stream
-			.of(Mutants.ALL, Mutants.SHARING, Mutants.CONTENTION, Mutants.CHANGES, Mutants.RESTARTS, Mutants.FAILOVERS,
-					Mutants.DOWNGRADES, Mutants.FAST_PATHS, Mutants.SPLIT_VOTES)
+			.of(Mutants.ALL, Mutants.SHARING, Mutants.CONTENTION, Mutants.CHANGES, Mutants.RESTARTS, Mutants.PAUSES,
+					Mutants.FAILOVERS, Mutants.DOWNGRADES, Mutants.FAST_PATHS, Mutants.SPLIT_VOTES)
 			.flatMap(List::stream)
 			.toList();
 	}

@@ -70,6 +70,11 @@ class MutantTests {
 	}
 
 	@TestFactory
+	Stream<DynamicTest> detectsEveryPauseMutant() {
+		return find(Mutants.PAUSES, "PauseSimulation", 0);
+	}
+
+	@TestFactory
 	Stream<DynamicTest> detectsEveryFailoverMutant() {
 		return find(Mutants.FAILOVERS, "FailoverSimulation", 0);
 	}

@@ -206,11 +206,21 @@ final class ReplicatingServer {
 		};
 	}
 
+	private List<?> marker(String key, String value) {
+		if (get(key) == null) {
+			write(key, new Key(value, Long.MAX_VALUE));
+		}
+		return List.of(get(key));
+	}
+
 	private Object lock(String[] options, String resource, String value) {
 		String holder = get(resource);
-		boolean acquires = options[0].equals("ACQUIRE");
+		boolean acquires = options[0].equals("ACQUIRE") || options[0].equals("REPAIR");
 		if (value.equals(holder) || (acquires && holder == null)) {
-			write(resource, new Key(value, now() + Long.parseLong(options[3])));
+			long expiresAt = now() + Long.parseLong(options[3]);
+			boolean keepsLonger = holder != null && !options[0].equals("RELEASE");
+			write(resource, new Key(value,
+					keepsLonger ? Math.max(expiresAt, this.data.locks.get(resource).expiresAt) : expiresAt));
 			return List.of("GRANTED");
 		}
 		return acquires ? List.of("HELD", 0L, 1000L, holder) : List.of("MISSING");
@@ -366,6 +376,11 @@ final class ReplicatingServer {
 
 		@Override
 		public Supplier<List<?>> send(List<Invocation> batch, Wait wait) {
+			Invocation first = batch.get(0);
+			if (first.script == LockScript.MARKER) {
+				// Like INFO, this is part of opening the connection, which takes no time.
+				return () -> List.of(marker(first.keys().get(0), first.arguments().get(0)));
+			}
 			later(this.latency, () -> {
 				if (!this.open) {
 					repliesArrived();

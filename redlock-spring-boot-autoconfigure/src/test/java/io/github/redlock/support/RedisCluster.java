@@ -32,7 +32,11 @@ public final class RedisCluster implements AutoCloseable {
 
 	private final List<RedisServer> servers = new ArrayList<>();
 
-	public RedisCluster() {
+	private final List<String> arguments;
+
+	/** Start servers with additional arguments. */
+	public RedisCluster(String... arguments) {
+		this.arguments = List.of(arguments);
 		try {
 			this.directory = Files.createTempDirectory("redlock-cluster");
 		}
@@ -69,9 +73,11 @@ public final class RedisCluster implements AutoCloseable {
 	}
 
 	private RedisServer addServer() {
-		RedisServer server = new RedisServer("--cluster-enabled", "yes", "--cluster-node-timeout", "1000",
+		List<String> all = new ArrayList<>(List.of("--cluster-enabled", "yes", "--cluster-node-timeout", "1000",
 				"--cluster-require-full-coverage", "no", "--repl-diskless-sync-delay", "0", "--dir",
-				this.directory.toString(), "--cluster-config-file", "nodes-" + this.servers.size() + ".conf");
+				this.directory.toString(), "--cluster-config-file", "nodes-" + this.servers.size() + ".conf"));
+		all.addAll(this.arguments);
+		RedisServer server = new RedisServer(all.toArray(String[]::new));
 		this.servers.add(server);
 		return server;
 	}

@@ -139,19 +139,10 @@ public final class RedlockFactory {
 		this.sets.forEach((set) -> set.redlock().awaitStartup());
 		this.sets.forEach((set) -> set.checkServers(INITIAL_CONNECT_WAIT));
 		if (!this.started) {
-			this.sets.forEach(this::checkSafety);
+			this.sets.forEach(RedlockSet::checkSafety);
 		}
 		this.started = true;
 		this.publishers.forEach(RedlockEventPublisher::flush);
-	}
-
-	private void checkSafety(RedlockSet set) {
-		set.checkSafety();
-		List<RedlockSet> others = this.sets.stream().filter((other) -> !other.equals(set)).toList();
-		// A lazy set that does not exist yet may need the quarantine.
-		if (others.size() == this.properties.sets().size()) {
-			set.checkQuarantine(others);
-		}
 	}
 
 	/** Create the client for {@code redlock.nodes}. */
@@ -227,7 +218,7 @@ public final class RedlockFactory {
 			// This is a lazy bean, for which no later step of the startup would wait.
 			set.redlock().awaitStartup();
 			set.checkServers(INITIAL_CONNECT_WAIT);
-			checkSafety(set);
+			set.checkSafety();
 		}
 		if (this.inMemoryNodes != null) {
 			this.inMemoryNodes.register(set.redlock());

@@ -48,26 +48,6 @@ public record RedlockSet(String name, DefaultRedlock redlock, @Nullable RedisLoc
 		});
 	}
 
-	/**
-	 * Close the client and throw an exception if its restart quarantine applies to no
-	 * node.
-	 * @param others the sets that share that setting, any of which can justify it
-	 */
-	public void checkQuarantine(List<RedlockSet> others) {
-		if (ignoresQuarantine() && others.stream().allMatch(RedlockSet::ignoresQuarantine)) {
-			this.redlock.close();
-			throw new RedlockConfigurationException(
-					"redlock.restart-quarantine has no effect, because each node is a Redis Cluster, whose masters grant"
-							+ " locks as soon as they start.",
-					"Remove the quarantine. Set appendonly yes and appendfsync always on the servers, first with CONFIG SET"
-							+ " and then in the configuration file.");
-		}
-	}
-
-	private boolean ignoresQuarantine() {
-		return this.nodes != null && this.nodes.ignoresQuarantine();
-	}
-
 	/** Close the connections as soon as no caller holds or waits for a lock. */
 	public void disconnectWhenIdle() {
 		if (this.redlock.active().countHeld() + this.redlock.active().countWaiting() == 0) {

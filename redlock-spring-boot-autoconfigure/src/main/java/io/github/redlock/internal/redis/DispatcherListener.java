@@ -22,6 +22,11 @@ interface DispatcherListener {
 	default void onConnectionFailure(Vote.Failed failure) {
 	}
 
+	/** Return whether to replace a failed connection although no call needs it. */
+	default boolean watchesForRestart() {
+		return false;
+	}
+
 	/** Return the keys with which an idle connection is pinged. */
 	default List<String> keepAliveKeys() {
 		return List.of();
@@ -30,6 +35,23 @@ interface DispatcherListener {
 	/** Take over a call that has received an error reply, or return {@code false}. */
 	default boolean redirect(ScriptCall call, Throwable error) {
 		return false;
+	}
+
+	/** Return a listener that {@linkplain #watchesForRestart() watches for a restart}. */
+	static DispatcherListener watchingForRestart(Runnable onProgress) {
+		return new DispatcherListener() {
+
+			@Override
+			public void onProgress() {
+				onProgress.run();
+			}
+
+			@Override
+			public boolean watchesForRestart() {
+				return true;
+			}
+
+		};
 	}
 
 	/** Return a listener that takes over calls as this one does, and ignores the rest. */

@@ -138,7 +138,7 @@ final class NodeInspector implements Inspectable {
 	 * one shard of a cluster, so only that shard is scanned.
 	 */
 	private CompletableFuture<List<Shard>> findShards() {
-		if (!this.dispatcher.isCluster() || this.keys.prefix.contains("{")) {
+		if (!this.dispatcher.isCluster() || this.keys.hasHashTag()) {
 			return CompletableFuture.completedFuture(List.of(new Shard("", this.keys.probeKey())));
 		}
 		return query(this::send, new QueryCall(LockScript.MASTERS, List.of(this.keys.probeKey())))

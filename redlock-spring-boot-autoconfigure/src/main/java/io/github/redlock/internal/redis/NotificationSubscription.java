@@ -26,7 +26,9 @@ import org.springframework.dao.DataAccessResourceFailureException;
 
 /**
  * Receives the notifications for one client from one node through the driver's pub/sub
- * API. A background thread checks the connection and reconnects after a failure.
+ * API. A background thread checks the connection and reconnects after a failure. It also
+ * reconnects when the locks have moved to another server, because a former master can
+ * stay up and keep its connections.
  * <p>
  * This class is thread-safe, and its callers never wait for I/O.
  */
@@ -46,6 +48,9 @@ final class NotificationSubscription implements Cancellable {
 
 	private final Supplier<DriverConnection> opener;
 
+	/** Identifies the server on which the node currently locks. */
+	private final Supplier<String> server;
+
 	private final String channel;
 
 	private final NotificationSource.Listener listener;
@@ -58,10 +63,11 @@ final class NotificationSubscription implements Cancellable {
 
 	private final CountDownLatch canceled = new CountDownLatch(1);
 
-	NotificationSubscription(String node, Supplier<DriverConnection> opener, String channel,
+	NotificationSubscription(String node, Supplier<DriverConnection> opener, Supplier<String> server, String channel,
 			NotificationSource.Listener listener, AtomicInteger denials) {
 		this.node = node;
 		this.opener = opener;
+		this.server = server;
 		this.channel = channel;
 		this.listener = listener;
 		this.denials = denials;
@@ -71,8 +77,9 @@ final class NotificationSubscription implements Cancellable {
 	private void run() {
 		try {
 			while (this.canceled.getCount() > 0) {
+				String current = this.server.get();
 				try (DriverConnection connection = this.opener.get()) {
-					new Session().maintain(connection);
+					new Session().maintain(connection, current);
 				}
 				catch (RuntimeException | OutOfMemoryError ex) {
 					// At the thread limit, Jedis cannot start the thread that reads.
@@ -112,9 +119,9 @@ final class NotificationSubscription implements Cancellable {
 
 		private volatile @Nullable RuntimeException failure;
 
-		private void maintain(DriverConnection connection) throws InterruptedException {
+		private void maintain(DriverConnection connection, String server) throws InterruptedException {
 			connection.listen(NotificationSubscription.this.channel, this);
-			while (!awaitCancellation(HEARTBEAT_MILLIS)) {
+			while (!awaitCancellation(HEARTBEAT_MILLIS) && server.equals(NotificationSubscription.this.server.get())) {
 				if (this.failure != null) {
 					throw this.failure;
 				}

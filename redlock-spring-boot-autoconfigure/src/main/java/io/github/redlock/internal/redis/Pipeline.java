@@ -117,12 +117,12 @@ final class Pipeline {
 	/**
 	 * Return the next batch, which counts as in flight from now on. The batch is empty if
 	 * none of the waiting calls may be sent.
-	 * @param rejection the failure for calls that require a usable server, or
-	 * {@code null} if the server is usable
+	 * @param rejection the calls to fail instead of sending them, or {@code null} if the
+	 * server is usable
 	 * @param releasesFirst whether to begin with invocations that contain only releases,
 	 * so that their replies need not wait for the replicas
 	 */
-	List<Invocation> nextBatch(Vote.@Nullable Failed rejection, boolean releasesFirst, List<Outcome> outcomes) {
+	List<Invocation> nextBatch(@Nullable Rejection rejection, boolean releasesFirst, List<Outcome> outcomes) {
 		if (rejection != null) {
 			requeueReplays();
 		}
@@ -139,7 +139,7 @@ final class Pipeline {
 		while (!this.queued.isEmpty() && this.callsInFlight < limit) {
 			ScriptCall call = this.queued.remove();
 			Vote.Failed failure = call.isExpired() ? Vote.Failed.EXPIRED
-					: (rejection != null && call.isRejectedFor(rejection.reason())) ? rejection : null;
+					: (rejection != null) ? rejection.failureOf(call) : null;
 			if (failure != null) {
 				outcomes.add(new Outcome(call, failure));
 				continue;
@@ -200,12 +200,12 @@ final class Pipeline {
 
 	/**
 	 * Process the replies to the oldest batch in flight.
-	 * @param rejection the failure to deliver instead of the server's votes, or
-	 * {@code null} if the server is usable
+	 * @param rejection the calls to fail despite the server's votes, or {@code null} if
+	 * the server is usable
 	 * @return an error that ends the connection, or {@code null}. After such an error,
 	 * the caller must call either {@link #replayAll} or {@link #failAll}
 	 */
-	@Nullable Throwable accept(List<?> replies, Vote.@Nullable Failed rejection, List<Outcome> outcomes) {
+	@Nullable Throwable accept(List<?> replies, @Nullable Rejection rejection, List<Outcome> outcomes) {
 		for (Object reply : replies) {
 			Invocation invocation = this.inFlight.element();
 			List<?> parts = invocation.split(reply);
@@ -221,7 +221,8 @@ final class Pipeline {
 				for (int i = 0; i < parts.size(); i++) {
 					ScriptCall call = invocation.calls.get(i);
 					Object part = parts.get(i);
-					outcomes.add(new Outcome(call, replaces(rejection, call, part) ? rejection : part));
+					Vote.Failed failure = (rejection != null) ? rejection.failureOf(call) : null;
+					outcomes.add(new Outcome(call, replaces(failure, part) ? failure : part));
 				}
 			}
 		}
@@ -235,9 +236,8 @@ final class Pipeline {
 	 * Return whether a rejection replaces a reply. A failed {@code WAIT} replaces only
 	 * votes. It must not hide an error such as {@code MOVED}, which explains the failure.
 	 */
-	private static boolean replaces(Vote.@Nullable Failed rejection, ScriptCall call, @Nullable Object reply) {
-		return rejection != null && call.isRejectedFor(rejection.reason())
-				&& !(rejection.reason() == FailureReason.UNREPLICATED && reply instanceof Throwable);
+	private static boolean replaces(Vote.@Nullable Failed failure, @Nullable Object reply) {
+		return failure != null && !(failure.reason() == FailureReason.UNREPLICATED && reply instanceof Throwable);
 	}
 
 	private boolean repeatIfNecessary(Invocation invocation, @Nullable Object reply) {

@@ -46,9 +46,11 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	private final List<Runnable> progressListeners = new CopyOnWriteArrayList<>();
 
+	private final List<Runnable> restartListeners = new CopyOnWriteArrayList<>();
+
 	private final Dispatcher dispatcher;
 
-	private final Supplier<Optional<Pause>> pause;
+	private final Function<Duration, Optional<Pause>> pause;
 
 	private final NodeInspector inspector;
 
@@ -69,10 +71,12 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 		Function<String, ReplicaRequirement> replicas = (server) -> new ReplicaRequirement(server,
 				settings.waitForReplicas(), replicaTimeout, clock, this.generation::incrementAndGet);
 		Runnable onProgress = () -> this.progressListeners.forEach(Runnable::run);
+		Runnable onRestart = () -> this.restartListeners.forEach(Runnable::run);
 		String name = settings.name();
 		if (settings.topology() == Topology.CLUSTER) {
 			ClusterConnector cluster = new ClusterConnector(connector);
-			ClusterDispatcher shards = new ClusterDispatcher(cluster, keys, check, replicas, clock, onProgress);
+			ClusterDispatcher shards = new ClusterDispatcher(cluster, keys, check, replicas, clock, onProgress,
+					onRestart);
 			this.dispatcher = shards;
 			this.pause = shards::restartPause;
 			this.subscriptions = cluster::openForSubscription;
@@ -81,11 +85,13 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 			SentinelConnector sentinel = new SentinelConnector(connector);
 			boolean direct = settings.topology() == Topology.DIRECT;
 			Supplier<DriverConnection> scripts = direct ? connector::openForScripts : sentinel::openForScripts;
-			RestartPause restarts = new RestartPause(name, check.policy().pause(false), clock);
+			RestartPause restarts = new RestartPause(name, check.policy(), clock, onRestart);
+			DataMarker marker = new DataMarker(keys.markerKey());
 			this.pause = restarts::current;
-			this.dispatcher = new ServerConnections(name, replicas.apply(name),
-					(required) -> ServerSession.open(name, scripts, check, settings.topology(), required, restarts),
-					clock, onProgress::run);
+			this.dispatcher = new ServerConnections(
+					name, replicas.apply(name), (required) -> ServerSession.open(name, scripts, check,
+							settings.topology(), required, restarts, marker),
+					clock, DispatcherListener.watchingForRestart(onProgress));
 			this.subscriptions = direct ? connector::openForSubscription : sentinel::openForSubscription;
 		}
 		this.inspector = new NodeInspector(this, this.dispatcher, this.maxDelay.plus(connector.readTimeout()));
@@ -105,8 +111,9 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 
 	@Override
 	public Cancellable subscribe(String subscriber, Listener listener) {
-		Cancellable started = new NotificationSubscription(name(), this.subscriptions, this.keys.channel(subscriber),
-				listener, this.deniedSubscriptions);
+		Cancellable started = new NotificationSubscription(name(), this.subscriptions,
+				() -> this.check.identities().runId(name()), this.keys.channel(subscriber), listener,
+				this.deniedSubscriptions);
 		this.subscription = started;
 		return started;
 	}
@@ -124,6 +131,11 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 	@Override
 	public void onProgress(Runnable listener) {
 		this.progressListeners.add(listener);
+	}
+
+	@Override
+	public void onRestart(Runnable listener) {
+		this.restartListeners.add(listener);
 	}
 
 	@Override
@@ -153,13 +165,8 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 	}
 
 	@Override
-	public Duration restartQuarantine() {
-		return this.check.quarantine();
-	}
-
-	@Override
-	public Optional<Pause> restartPause() {
-		return this.pause.get();
+	public Optional<Pause> restartPause(Duration ttl) {
+		return this.pause.apply(ttl);
 	}
 
 	Dispatcher dispatcher() {

@@ -153,12 +153,6 @@ public final class RedisLockNodes implements AutoCloseable {
 							+ " locks, set redlock.wait-for-replicas=0 or call waitForReplicas(0) on the builder."));
 	}
 
-	/** Return whether there is a restart quarantine, but it applies to no node. */
-	public boolean ignoresQuarantine() {
-		return !this.check.quarantine().isZero()
-				&& this.nodes.stream().allMatch((node) -> node.dispatcher().isCluster());
-	}
-
 	/**
 	 * Close each connection as soon as it is idle, for example before a JVM checkpoint.
 	 * The next request opens a new connection.

@@ -62,6 +62,11 @@ final class ServerIdentities {
 		}
 	}
 
+	/** Return the ID of the server on which a node locks, or an empty string. */
+	synchronized String runId(String node) {
+		return this.runIds.getOrDefault(node, "");
+	}
+
 	List<String> warnings(String node) {
 		return this.warnings.getOrDefault(node, List.of());
 	}

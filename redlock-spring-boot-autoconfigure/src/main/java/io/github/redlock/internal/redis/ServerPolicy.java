@@ -12,22 +12,32 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a client treats servers that can lose keys.
  *
- * @param restartQuarantine the minimum uptime of each server. Zero also disables the
- * {@link RestartPause}, and {@code null} leaves only that pause
- * @param defaultTtl the client's default TTL, which is the length of that pause
+ * @param restartQuarantine the length of the {@link RestartPause}, which then applies to
+ * every server that has just started. Zero disables the pause
+ * @param defaultTtl the client's default TTL, which is the length without a quarantine
  * @param allowEviction whether the operator accepts that a server can evict held locks
  */
 public record ServerPolicy(@Nullable Duration restartQuarantine, Duration defaultTtl, boolean allowEviction) {
 
-	/** Return the minimum uptime of a server outside a cluster, or zero. */
-	Duration quarantine() {
-		return (this.restartQuarantine != null) ? this.restartQuarantine : Duration.ZERO;
+	/** Keeps a restart from blocking a job with a lease of ten hours all day. */
+	static final Duration MAX_PAUSE_FOR_TTL = Duration.ofMinutes(5);
+
+	boolean pauses() {
+		return this.restartQuarantine == null || !this.restartQuarantine.isZero();
 	}
 
-	/** Return the length of a server's {@link RestartPause}, or zero if it has none. */
-	Duration pause(boolean cluster) {
-		boolean pauses = this.restartQuarantine == null || (cluster && !this.restartQuarantine.isZero());
-		return pauses ? this.defaultTtl : Duration.ZERO;
+	boolean quarantines() {
+		return this.restartQuarantine != null && pauses();
+	}
+
+	/**
+	 * Return the uptime that a restarted server must exceed to grant a lock. The lost
+	 * lock on the same resource has probably had the same TTL.
+	 */
+	Duration pause(Duration ttl) {
+		Duration length = (this.restartQuarantine != null) ? this.restartQuarantine : this.defaultTtl;
+		Duration own = (ttl.compareTo(MAX_PAUSE_FOR_TTL) < 0) ? ttl : MAX_PAUSE_FOR_TTL;
+		return (own.compareTo(length) > 0) ? own : length;
 	}
 
 }

@@ -52,6 +52,7 @@ class ClusterDispatcherTests {
 			new ServerCheck(TestConnections.DEFAULT_POLICY, new ServerIdentities(), false),
 			(name) -> new ReplicaRequirement(name, 0, Duration.ZERO, this.clock::get, () -> {
 			}), this.clock::get, () -> {
+			}, () -> {
 			});
 
 	@AfterEach

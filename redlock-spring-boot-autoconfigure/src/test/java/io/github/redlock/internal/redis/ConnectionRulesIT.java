@@ -48,7 +48,6 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -214,16 +213,10 @@ class ConnectionRulesIT {
 
 	@ParameterizedTest
 	@MethodSource("all")
-	void quarantinesRecentlyStartedServerOrRejectsQuarantineOfCluster(ConnectionPath path) {
+	void quarantinesRecentlyStartedServer(ConnectionPath path) {
 		Settings settings = this.plain.settings(path)
 			.global("restart-quarantine", Redlock.Builder::restartQuarantine, Duration.ofHours(1));
-		if (path.topology() == Topology.CLUSTER) {
-			assertThatException().isThrownBy(() -> path.run(settings, Redlock::status))
-				.withStackTraceContaining("redlock.restart-quarantine has no effect");
-		}
-		else {
-			assertUnavailable(path, settings, "restarted recently");
-		}
+		assertUnavailable(path, settings, "restarted recently");
 	}
 
 	@ParameterizedTest

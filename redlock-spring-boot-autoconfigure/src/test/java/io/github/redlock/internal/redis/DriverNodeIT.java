@@ -203,14 +203,16 @@ class DriverNodeIT {
 		RedisLockNodes nodes = this.opened.add(TestConnections.nodes("redlock:", twoSeconds));
 		nodes.add("driver", new SharedFactory(factory), null);
 		LockNode node = nodes.nodes().get(0);
-		await().until(() -> Votes.ask(node, LockCommand.PROBE, LockRequest.NOTHING).join() instanceof Vote.Granted);
+		await().until(() -> Votes.ask(node, LockCommand.ACQUIRE, request("f").withTtl(twoSeconds))
+			.join() instanceof Vote.Granted);
 		restarted.kill();
 		restarted.start();
 		// Make the application's connection reconnect first. The lock node then sees no
 		// connection error and must detect the restart without one.
 		await().ignoreExceptions().until(() -> new StringRedisTemplate(factory).opsForValue().get("redlock:g") == null);
-		assertThat(Votes.ask(node, LockCommand.ACQUIRE, request("g")).join()).isInstanceOfSatisfying(Vote.Failed.class,
-				(vote) -> assertThat(vote.reason()).isEqualTo(FailureReason.QUARANTINED));
+		assertThat(Votes.ask(node, LockCommand.ACQUIRE, request("g").withTtl(twoSeconds)).join())
+			.isInstanceOfSatisfying(Vote.Failed.class,
+					(vote) -> assertThat(vote.reason()).isEqualTo(FailureReason.QUARANTINED));
 	}
 
 	/** Heartbeats carry the fencing counters over to a server that has lost them. */
@@ -225,8 +227,9 @@ class DriverNodeIT {
 		assertThat(store.exchange("set", "one", "a", second, "").toCompletableFuture().join()).containsExactly("");
 		assertThat(store.exchange("set", "one", "a", second, "marker").toCompletableFuture()).failsWithin(second);
 		assertThat(store.raiseFence(0, 7).toCompletableFuture().join()).isEqualTo(7);
-		assertThat(Votes.ask(node, LockCommand.ACQUIRE, request("a")).join()).isInstanceOf(Vote.Failed.class);
-		await().until(() -> Votes.ask(node, LockCommand.ACQUIRE, request("a")).join() instanceof Vote.Granted);
+		LockRequest request = request("a").withTtl(second);
+		assertThat(Votes.ask(node, LockCommand.ACQUIRE, request).join()).isInstanceOf(Vote.Failed.class);
+		await().until(() -> Votes.ask(node, LockCommand.ACQUIRE, request).join() instanceof Vote.Granted);
 	}
 
 	@ParameterizedTest

@@ -6,6 +6,7 @@
 package io.github.redlock.internal.redis;
 
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 import ch.qos.logback.classic.Level;
 import io.github.redlock.internal.core.node.NotificationSource;
@@ -17,7 +18,9 @@ import redis.clients.jedis.exceptions.JedisAccessControlException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.willThrow;
+import static org.mockito.Mockito.atMost;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.timeout;
 import static org.mockito.Mockito.verify;
 
@@ -42,6 +45,27 @@ class NotificationSubscriptionTests {
 		assertSubscribesAfter(new OutOfMemoryError("unable to create native thread"));
 	}
 
+	@Test
+	void movesToAnotherServerOnlyWhenLocksDo() {
+		DriverConnection former = mock(DriverConnection.class);
+		DriverConnection current = mock(DriverConnection.class);
+		AtomicReference<String> server = new AtomicReference<>("former");
+		NotificationSubscription subscription = new NotificationSubscription("node",
+				() -> "former".equals(server.get()) ? former : current, server::get, "channel",
+				mock(NotificationSource.Listener.class), this.denials);
+		try {
+			verify(former, timeout(20_000)).resubscribe("channel");
+			verify(former, never()).close();
+			server.set("current");
+			verify(current, timeout(20_000)).listen(any(), any());
+			// Otherwise, only the missed heartbeats have ended the subscription.
+			verify(former, atMost(2)).resubscribe("channel");
+		}
+		finally {
+			subscription.cancel();
+		}
+	}
+
 	private void assertSubscribesAfter(Throwable failure) {
 		DriverConnection connection = mock(DriverConnection.class);
 		willThrow(failure).willAnswer((call) -> {
@@ -49,8 +73,8 @@ class NotificationSubscriptionTests {
 			return null;
 		}).given(connection).listen(any(), any());
 		NotificationSource.Listener listener = mock(NotificationSource.Listener.class);
-		NotificationSubscription subscription = new NotificationSubscription("node", () -> connection, "channel",
-				listener, this.denials);
+		NotificationSubscription subscription = new NotificationSubscription("node", () -> connection, () -> "server",
+				"channel", listener, this.denials);
 		try {
 			verify(listener, timeout(20_000)).onSubscribed();
 		}

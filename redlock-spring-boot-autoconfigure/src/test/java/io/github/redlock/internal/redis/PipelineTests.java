@@ -229,7 +229,8 @@ class PipelineTests {
 		}
 		this.pipeline.replayAll();
 		Vote.Failed rejection = new Vote.Failed(FailureReason.QUARANTINED, new IllegalStateException());
-		assertThat(this.pipeline.nextBatch(rejection, false, this.outcomes).get(0).calls).isEqualTo(calls);
+		assertThat(this.pipeline.nextBatch(Rejection.of(rejection), false, this.outcomes).get(0).calls)
+			.isEqualTo(calls);
 	}
 
 	@Test
@@ -262,7 +263,7 @@ class PipelineTests {
 		Exception moved = new IllegalStateException("MOVED 1 127.0.0.1:7000");
 		replies.add(moved);
 		Vote.Failed unreplicated = new Vote.Failed(FailureReason.UNREPLICATED, new IllegalStateException());
-		this.pipeline.accept(replies, unreplicated, this.outcomes);
+		this.pipeline.accept(replies, Rejection.of(unreplicated), this.outcomes);
 		assertThat(this.outcomes).map(Pipeline.Outcome::reply).containsExactly(unreplicated, moved);
 	}
 

@@ -203,11 +203,11 @@ class RotatedCredentialsIT {
 	void usesChangedAddressAndServerCertificate(boolean encrypted) throws Exception {
 		KeyStore before = tls().certificateFor("ip:127.0.0.1");
 		KeyStore after = tls().newCertificateFor("ip:127.0.0.1");
-		String[] aof = RedisServer.aofArguments(this.directory);
-		RedisServer first = this.opened.add(encrypted ? tls().start(before, aof) : new RedisServer(aof));
-		RedisServer second = this.opened.add(encrypted ? tls().start(after, aof) : new RedisServer(aof));
+		RedisServer first = this.opened.add(encrypted ? tls().start(before) : new RedisServer());
+		RedisServer second = this.opened.add(encrypted ? tls().start(after) : new RedisServer());
 		setConnectionDetails(first, null, null, encrypted ? trustBundle(before) : null);
-		this.runner.run((context) -> {
+		// The second server lacks the data of the first one, so it would pause.
+		this.runner.withPropertyValues("redlock.restart-quarantine=0").run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
 			assertCanLock(redlock);
 			setConnectionDetails(second, null, null, encrypted ? trustBundle(after) : null);

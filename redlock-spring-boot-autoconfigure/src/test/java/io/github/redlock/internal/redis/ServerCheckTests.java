@@ -7,7 +7,6 @@ package io.github.redlock.internal.redis;
 
 import java.time.Duration;
 
-import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.redis.script.ServerInfo;
@@ -66,20 +65,6 @@ class ServerCheckTests {
 			check("aof_enabled:0", 0);
 			check("aof_enabled:0", 0);
 		})).singleElement().asString().contains("appendonly", "run_id");
-	}
-
-	@Test
-	void quarantinesServerWithUnknownUptime() {
-		assertThat(check("", 1).reason()).isEqualTo(FailureReason.QUARANTINED);
-	}
-
-	/** Redis can report an uptime that is up to a second too high. */
-	@ParameterizedTest
-	@CsvSource({ "PT30S,30,true", "PT30S,31,false", "PT30.001S,31,true", "PT30.001S,32,false", "PT0S,0,false" })
-	void quarantineEndsOnlyWhenAllEarlierLocksMustHaveExpired(Duration quarantine, int uptime, boolean quarantined) {
-		Vote.Failed failure = new ServerCheck(new ServerPolicy(quarantine, quarantine, false), this.identities, true)
-			.check("node", ServerInfo.parse("run_id:a\nuptime_in_seconds:" + uptime), false);
-		assertThat(failure != null).isEqualTo(quarantined);
 	}
 
 	@Test

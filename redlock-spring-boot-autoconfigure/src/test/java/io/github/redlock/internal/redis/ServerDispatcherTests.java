@@ -62,17 +62,22 @@ class ServerDispatcherTests {
 	private ServerDispatcher dispatcher = dispatcher(0);
 
 	private ServerDispatcher dispatcher(int waitForReplicas) {
+		return dispatcher(waitForReplicas, () -> {
+		});
+	}
+
+	private ServerDispatcher dispatcher(int waitForReplicas, DispatcherListener listener) {
 		// The replicas are never due to be counted, because their clock stands still.
 		ReplicaRequirement replicas = new ReplicaRequirement("node", waitForReplicas, Duration.ofSeconds(1), () -> 0,
 				() -> {
 				});
-		RestartPause pause = new RestartPause("node", Duration.ofSeconds(30), this.clock::get);
+		RestartPause pause = new RestartPause("node", TestConnections.DEFAULT_POLICY, this.clock::get, () -> {
+		});
 		return new ServerDispatcher("node", replicas,
 				() -> ServerSession.open("node", this::open,
 						new ServerCheck(TestConnections.DEFAULT_POLICY, new ServerIdentities(), false), Topology.DIRECT,
-						replicas, pause),
-				this.clock::get, () -> {
-				});
+						replicas, pause, new DataMarker(null)),
+				this.clock::get, listener);
 	}
 
 	private void waitForOneReplica() {
@@ -319,6 +324,24 @@ class ServerDispatcherTests {
 		this.sent.take().grant();
 		assertThat(queued.join()).isEqualTo(GRANTED);
 		await().until(() -> this.closedConnections.get() == 1);
+	}
+
+	@Test
+	void watchesForRestartUntilItIsAskedToDisconnect() throws Exception {
+		close();
+		this.dispatcher = dispatcher(0, DispatcherListener.watchingForRestart(() -> {
+		}));
+		CompletableFuture<Vote> vote = send(LockCommand.ACQUIRE);
+		this.sent.take().timeOut();
+		assertUnreachable(vote);
+		this.clock.addAndGet(Duration.ofSeconds(1).toNanos());
+		SentBatch ping = this.sent.poll(10, TimeUnit.SECONDS);
+		assertThat(ping.invocations).singleElement().matches((each) -> each.script == LockScript.PING);
+		this.dispatcher.disconnectWhenIdle();
+		ping.timeOut();
+		await().until(() -> this.closedConnections.get() == 2);
+		this.clock.addAndGet(Duration.ofSeconds(1).toNanos());
+		assertThat(this.sent.poll(600, TimeUnit.MILLISECONDS)).isNull();
 	}
 
 	private void establishConnection() throws InterruptedException {

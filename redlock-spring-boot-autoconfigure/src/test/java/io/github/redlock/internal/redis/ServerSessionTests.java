@@ -32,7 +32,8 @@ class ServerSessionTests {
 		ReplicaRequirement replicas = new ReplicaRequirement("node", 0, Duration.ZERO, () -> 0, () -> {
 		});
 		assertThatThrownBy(() -> ServerSession.open("node", () -> connection, check, Topology.DIRECT, replicas,
-				new RestartPause("node", Duration.ZERO, () -> 0)))
+				new RestartPause("node", check.policy(), () -> 0, () -> {
+				}), new DataMarker(null)))
 			.hasRootCauseInstanceOf(TimeoutException.class);
 		verify(connection).close();
 	}

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-import io.github.redlock.autoconfigure.TestConnections;
 import io.github.redlock.internal.core.concurrent.TimeSource;
 import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.internal.redis.driver.Wait;
@@ -39,7 +38,7 @@ public final class SessionLockNode extends ScriptLockNode {
 
 	private final Pipeline pipeline = new Pipeline();
 
-	private final ServerCheck check = new ServerCheck(TestConnections.DEFAULT_POLICY, new ServerIdentities(), true);
+	private final ServerCheck check;
 
 	private final TimeSource time;
 
@@ -53,6 +52,8 @@ public final class SessionLockNode extends ScriptLockNode {
 
 	private Runnable onProgress;
 
+	private Runnable onRestart;
+
 	private Connection connection;
 
 	private ServerSession session;
@@ -65,18 +66,20 @@ public final class SessionLockNode extends ScriptLockNode {
 
 	private boolean closed;
 
-	public SessionLockNode(TimeSource time, Topology topology, Supplier<Connection> opener) {
-		super("node", new LockKeys(""));
+	public SessionLockNode(String name, ServerPolicy policy, TimeSource time, Topology topology,
+			Supplier<Connection> opener) {
+		super(name, new LockKeys(""));
+		this.check = new ServerCheck(policy, new ServerIdentities(), true);
 		this.time = time;
 		this.topology = topology;
 		this.opener = opener;
 		this.replicas = new ReplicaRequirement("node", null, REPLICA_TIMEOUT, time::nanoTime, () -> this.generation++);
-		this.pause = new RestartPause("node", this.check.policy().pause(false), time::nanoTime);
+		this.pause = new RestartPause(name, policy, time::nanoTime, () -> this.onRestart.run());
 		keepAlive();
 	}
 
 	private void keepAlive() {
-		if (this.session != null && this.replicas.nanosUntilRefresh() <= 0) {
+		if ((this.session != null) ? this.replicas.nanosUntilRefresh() <= 0 : this.connection != null) {
 			pingIfIdle();
 		}
 		if (!this.closed) {
@@ -124,7 +127,7 @@ public final class SessionLockNode extends ScriptLockNode {
 		disconnect();
 		this.connection = this.opener.get();
 		this.session = ServerSession.open("node", () -> this.connection, this.check, this.topology, this.replicas,
-				this.pause);
+				this.pause, new DataMarker(this.keys.markerKey()));
 		this.pipeline.connected(Pipeline.Target.SINGLE_REQUESTS);
 		this.onProgress.run();
 	}
@@ -199,6 +202,16 @@ public final class SessionLockNode extends ScriptLockNode {
 	@Override
 	public void onProgress(Runnable listener) {
 		this.onProgress = listener;
+	}
+
+	@Override
+	public void onRestart(Runnable listener) {
+		this.onRestart = listener;
+	}
+
+	@Override
+	public Optional<Pause> restartPause(Duration ttl) {
+		return this.pause.current(ttl);
 	}
 
 	@Override

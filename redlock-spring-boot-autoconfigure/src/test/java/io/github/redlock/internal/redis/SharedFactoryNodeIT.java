@@ -261,18 +261,19 @@ class SharedFactoryNodeIT {
 	}
 
 	@Test
-	void followsDelegatingFactoryToItsNextServer(@TempDir Path data) {
-		String[] aof = RedisServer.aofArguments(data);
-		RedisServer nextServer = this.opened.add(new RedisServer(aof));
+	void followsDelegatingFactoryToItsNextServer() {
+		RedisServer nextServer = this.opened.add(new RedisServer());
 		JedisCustomizers.assumeRedisClient();
 		JedisConnectionFactory first = new JedisConnectionFactory(
-				new RedisStandaloneConfiguration(HOST, this.opened.add(new RedisServer(aof)).port()));
+				new RedisStandaloneConfiguration(HOST, this.opened.add(new RedisServer()).port()));
 		addUser(nextServer);
 		JedisConnectionFactory next = new JedisConnectionFactory(
 				withUser(new RedisStandaloneConfiguration(HOST, nextServer.port())));
 		Stream.of(first, next).forEach(JedisConnectionFactory::afterPropertiesSet);
 		this.opened.add(next::destroy);
-		Redlock redlock = this.opened.add(Redlock.builder().node("shared", new JedisConnectionFactory() {
+		// The next server lacks the data of the first one, so it would pause.
+		Redlock.Builder builder = Redlock.builder().restartQuarantine(Duration.ZERO);
+		Redlock redlock = this.opened.add(builder.node("shared", new JedisConnectionFactory() {
 
 			@Override
 			public RedisConnection getConnection() {

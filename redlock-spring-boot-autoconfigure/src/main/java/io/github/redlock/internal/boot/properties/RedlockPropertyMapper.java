@@ -61,15 +61,6 @@ public record RedlockPropertyMapper(RedlockProperties properties, Environment en
 		}
 		applyTo(new DefaultRedlockBuilder(), null);
 		this.properties.sets().keySet().forEach((set) -> applyTo(new DefaultRedlockBuilder(), set));
-		Duration quarantine = this.properties.restartQuarantine();
-		if (quarantine != null && !quarantine.isZero() && quarantine.compareTo(this.properties.ttl()) < 0) {
-			throw new RedlockConfigurationException(
-					"redlock.restart-quarantine = " + quarantine.toMillis() + "ms is shorter than redlock.ttl = "
-							+ this.properties.ttl().toMillis() + "ms, so a restarted node could grant a lock twice.",
-					"Reduce redlock.ttl, and let locks be renewed. Alternatively, set redlock.restart-quarantine to at least"
-							+ " the longest TTL in use, but a restarted node then grants no lock for that time. If the servers have"
-							+ " appendonly yes, appendfsync always and io-threads 1, you can set it to 0.");
-		}
 	}
 
 	/**

@@ -99,7 +99,7 @@ record AcquisitionFailure(Reason reason, String detail, @Nullable String owner, 
 					nodes.members.stream().flatMap((member) -> Stream.ofNullable(member.health.failure())))
 				.orElse(NO_QUORUM);
 		}
-		return nodes.findBlockingPause()
+		return nodes.findBlockingPause(settings.ttl())
 			.map((pause) -> new AcquisitionFailure(Reason.NO_QUORUM,
 					"no quorum of nodes is available, because " + pause.describe(), null, pause.error()))
 			.orElseGet(() -> held(settings, null));

@@ -151,6 +151,11 @@ public final class ActiveLocks {
 		return oldestFirst(this.held);
 	}
 
+	/** Repair each held lock or report its loss, because a node has restarted. */
+	public void verifyKeys() {
+		held().forEach(Holder::verifyKeys);
+	}
+
 	public List<Waiter> waiting() {
 		return oldestFirst(this.waiting);
 	}
@@ -301,6 +306,9 @@ public final class ActiveLocks {
 		LockStatus status();
 
 		LockSettings settings();
+
+		/** See {@link LockRepair#verify()}. */
+		void verifyKeys();
 
 		/** Report the lock as lost and delete its keys, unless it has ended. */
 		void lose(String reason, @Nullable Throwable cause);

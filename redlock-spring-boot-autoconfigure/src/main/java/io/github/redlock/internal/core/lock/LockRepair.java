@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
@@ -52,6 +54,9 @@ final class LockRepair {
 
 	private static final long MAX_DELAY_NANOS = Duration.ofSeconds(5).toNanos();
 
+	/** The delay before an undecided check after a restart is first repeated. */
+	private static final long FIRST_VERIFY_DELAY_NANOS = Duration.ofMillis(250).toNanos();
+
 	/** The delay before a lock first looks whether a skipped node has caught up. */
 	private static final long FIRST_BACKLOG_DELAY_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -70,6 +75,9 @@ final class LockRepair {
 	/** The remaining TTL of the keys, or zero if the lock is no longer held. */
 	private final LongSupplier remainingMillis;
 
+	/** Reports that a round has found the keys missing from too many nodes. */
+	private final Consumer<VotingRound> onLoss;
+
 	private long delayNanos = FIRST_DELAY_NANOS;
 
 	private @Nullable Cancellable timer;
@@ -80,8 +88,10 @@ final class LockRepair {
 	/** The latest repair of each node since {@link #lastRenewal}. */
 	private final Map<Integer, VotingRound> repairs = new HashMap<>(0);
 
-	LockRepair(Object monitor, NodeGroup nodes, LockValue lockValue, LongSupplier remainingMillis) {
+	LockRepair(Object monitor, NodeGroup nodes, LockValue lockValue, LongSupplier remainingMillis,
+			Consumer<VotingRound> onLoss) {
 		this.monitor = monitor;
+		this.onLoss = onLoss;
 		this.nodes = nodes;
 		this.lockValue = lockValue;
 		this.remainingMillis = remainingMillis;
@@ -194,12 +204,59 @@ final class LockRepair {
 
 	private void check() {
 		this.timer = null;
+		sendCheck((round, node, vote) -> {
+			if (round.isWon()) {
+				watch(round);
+			}
+		});
+	}
+
+	/**
+	 * Look for the keys after a node has restarted, and either repair them or report the
+	 * loss. The next renewal would be too late if the next node restarts a few seconds
+	 * later. The check does not extend the lock, so a lease still ends on time.
+	 */
+	void verify() {
+		if (this.lastRenewal != null) {
+			verify(FIRST_VERIFY_DELAY_NANOS);
+		}
+		else {
+			// The lock has been registered, and is about to start.
+			later(FIRST_DELAY_NANOS, this::verify);
+		}
+	}
+
+	private void verify(long retryDelay) {
+		VotingRound renewal = this.lastRenewal;
+		AtomicBoolean decided = new AtomicBoolean();
+		sendCheck((round, node, vote) -> {
+			if ((round.isWon() || round.isDenied() || round.isComplete()) && decided.compareAndSet(false, true)) {
+				later(0, () -> verified(round, renewal, retryDelay));
+			}
+		});
+	}
+
+	/** Repeat a check that too few nodes have answered, until a renewal takes over. */
+	private void verified(VotingRound round, @Nullable VotingRound renewal, long retryDelay) {
+		if (round.isWon()) {
+			watch(round);
+		}
+		else if (round.isDenied()) {
+			this.onLoss.accept(round);
+		}
+		else {
+			repairableNodes(round).forEach(this::repair);
+			later(retryDelay, () -> {
+				if (Objects.equals(renewal, this.lastRenewal)) {
+					verify(Math.min(2 * retryDelay, MAX_DELAY_NANOS));
+				}
+			});
+		}
+	}
+
+	private void sendCheck(VotingRound.Owner owner) {
 		this.nodes.sendToAll(this.nodes.open(LockCommand.EXTEND,
-				this.lockValue.request().withTtl(LockRequest.CHECK_ONLY), this.lockValue, (round, node, vote) -> {
-					if (round.isWon()) {
-						watch(round);
-					}
-				}));
+				this.lockValue.request().withTtl(LockRequest.CHECK_ONLY), this.lockValue, owner));
 	}
 
 	private void repair(int node) {

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
+import io.github.redlock.RedlockStatus.FailureReason;
+
 /**
  * One independent voter in the quorum: a Redis server, a Sentinel-managed master or an
  * entire Redis Cluster.
@@ -122,28 +124,36 @@ public interface LockNode extends AutoCloseable {
 	}
 
 	/**
-	 * Return how long the server must have been running before it is used for locks, or
-	 * zero if a restarted server is used immediately.
+	 * Register a listener that is called when the node has reached a restarted server,
+	 * which may lack the keys of held locks.
+	 * @param listener the listener, which can be called on any thread and must not block
+	 * or throw an exception
 	 */
-	default Duration restartQuarantine() {
-		return Duration.ZERO;
+	default void onRestart(Runnable listener) {
 	}
 
 	/**
 	 * Return the pause during which the node, or one of its shards, fails acquisitions
-	 * because it has lost keys in a restart. The node still serves all other commands.
+	 * because it may have lost keys in a restart. The node still serves held locks.
+	 * @param ttl the TTL of the lock, or zero for the pause that applies to all locks
 	 */
-	default Optional<Pause> restartPause() {
+	default Optional<Pause> restartPause(Duration ttl) {
 		return Optional.empty();
 	}
 
 	/**
-	 * The state of a {@linkplain #restartPause() pause}.
+	 * The state of a {@linkplain #restartPause pause}.
 	 *
 	 * @param elapsedNanos the time since the pause began
 	 * @param failure the vote on an acquisition, which names the remaining time
 	 */
 	record Pause(long elapsedNanos, Vote.Failed failure) {
+
+		/** Return whether a failure with the given reason is due to a pause. */
+		public static boolean isReason(FailureReason reason) {
+			return reason == FailureReason.RESTARTED || reason == FailureReason.QUARANTINED;
+		}
+
 	}
 
 }

@@ -6,18 +6,14 @@
 package io.github.redlock.internal.core.quorum;
 
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.github.redlock.internal.core.node.LockNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks that a TTL is long enough for the expected response time and does not exceed
- * {@code redlock.restart-quarantine}. Thread-safe.
+ * Checks that a TTL is long enough for the expected response time. Thread-safe.
  */
 public final class TtlValidator {
 
@@ -34,13 +30,7 @@ public final class TtlValidator {
 
 	private final Set<Duration> tooShort = ConcurrentHashMap.newKeySet();
 
-	private final Duration quarantine;
-
-	TtlValidator(Duration responseTime, List<? extends LockNode> nodes) {
-		this.quarantine = nodes.stream()
-			.map(LockNode::restartQuarantine)
-			.max(Comparator.naturalOrder())
-			.orElse(Duration.ZERO);
+	TtlValidator(Duration responseTime) {
 		this.shortTtl = responseTime.multipliedBy(MIN_TIMEOUTS_PER_TTL);
 	}
 
@@ -52,25 +42,6 @@ public final class TtlValidator {
 							+ " This warning is logged once per TTL.",
 					ttl.toMillis(), this.shortTtl.toMillis());
 		}
-	}
-
-	/**
-	 * Reject a TTL that outlasts the quarantine. A minimum hold time is not checked. Its
-	 * work has ended, so losing it causes no second holder, whereas a quarantine of that
-	 * length could stop all locking for hours.
-	 * @throws IllegalArgumentException if the TTL is too long
-	 */
-	public void rejectIfAboveQuarantine(Duration ttl) {
-		if (!this.quarantine.isZero() && ttl.compareTo(this.quarantine) > 0) {
-			throw new IllegalArgumentException(describe(ttl));
-		}
-	}
-
-	private String describe(Duration ttl) {
-		return "TTL " + ttl.toMillis() + "ms exceeds redlock.restart-quarantine (" + this.quarantine.toMillis()
-				+ "ms), so a node that restarts without its data could grant the lock twice. Reduce the TTL, and let"
-				+ " the lock be renewed if its work takes longer. A longer quarantine is also safe, but a restarted"
-				+ " node grants no lock for that time";
 	}
 
 }

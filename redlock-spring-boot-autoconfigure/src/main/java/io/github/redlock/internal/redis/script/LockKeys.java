@@ -81,6 +81,16 @@ public final class LockKeys {
 		return fenceKey(slot) + ":probe";
 	}
 
+	/** Return the key that shows whether a server has kept its data. */
+	public String markerKey() {
+		return this.prefix + ReservedPrefixes.FENCE + "0}:marker";
+	}
+
+	/** Return such a key for the shard that serves the given hash slot. */
+	public String markerKey(int slot) {
+		return fenceKey(slot) + ":marker";
+	}
+
 	/**
 	 * Return the key of a resource's fencing counter. The counter key is in the same hash
 	 * slot as the resource's lock key.
@@ -89,8 +99,13 @@ public final class LockKeys {
 		return fenceKey(slot(resource));
 	}
 
+	/** Return whether the prefix can place all keys in one hash slot. */
+	public boolean hasHashTag() {
+		return this.prefix.indexOf('{') >= 0;
+	}
+
 	private int slot(String resource) {
-		return Slots.of((this.prefix.indexOf('{') >= 0) ? resource : lockKey(resource));
+		return Slots.of(hasHashTag() ? resource : lockKey(resource));
 	}
 
 	/** Return the keys of a lock request in the order that {@code batch.lua} expects. */

@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.redis.script;
 
+import java.time.Duration;
 import java.util.List;
 
 import io.github.redlock.RedlockStatus.FailureReason;
@@ -57,20 +58,20 @@ public abstract class ScriptCall {
 	public boolean isRejectedFor(FailureReason reason) {
 		return switch (reason) {
 			case UNREPLICATED -> requiresReplicas();
-			case QUARANTINED -> requiresServerCheck() && !restoresCounters();
+			case QUARANTINED -> isAcquisition() || assumesCompleteData();
 			case RESTARTED -> isAcquisition();
 			default -> requiresServerCheck();
 		};
 	}
 
 	/**
-	 * Return whether this call helps to restore the fencing counters, which must happen
-	 * before a restarted server grants locks. A heartbeat that marks the counters as
+	 * Return whether this call would mistake lost data for absent data. An inspection
+	 * would report a held lock as free. A heartbeat that marks the fencing counters as
 	 * complete must wait, so that a node that is briefly unreachable can still
 	 * contribute.
 	 */
-	private boolean restoresCounters() {
-		return this.script == LockScript.FENCE || (this.script == LockScript.ANNOUNCE && arguments().get(3).isEmpty());
+	private boolean assumesCompleteData() {
+		return this.inspection || (this.script == LockScript.ANNOUNCE && !arguments().get(3).isEmpty());
 	}
 
 	private boolean requiresServerCheck() {
@@ -85,6 +86,11 @@ public abstract class ScriptCall {
 	/** Return whether this call asks for a new lock, permit or reservation. */
 	boolean isAcquisition() {
 		return false;
+	}
+
+	/** Return the TTL of the lock that this call asks for, or zero for any other call. */
+	public Duration requestedTtl() {
+		return Duration.ZERO;
 	}
 
 	/** Return whether this call deletes keys or shortens their TTL. */

@@ -53,7 +53,7 @@ public record ServerInfo(Map<String, String> fields) {
 	 * script by its first key, and run the other requests on the wrong shard.
 	 */
 	public boolean isStandalone() {
-		return mode().equals("standalone") && get("run_id").isPresent();
+		return mode().equals("standalone") && runId().isPresent();
 	}
 
 	/**
@@ -74,8 +74,17 @@ public record ServerInfo(Map<String, String> fields) {
 		return "slave".equals(this.fields.get("role"));
 	}
 
+	public Optional<String> runId() {
+		return get("run_id");
+	}
+
+	public Optional<String> replicationId() {
+		return get("master_replid");
+	}
+
+	/** Return whether both reports are known to come from one process. */
 	public boolean isSameProcess(ServerInfo other) {
-		return get("run_id").equals(other.get("run_id"));
+		return runId().isPresent() && runId().equals(other.runId());
 	}
 
 	/**
@@ -109,13 +118,13 @@ public record ServerInfo(Map<String, String> fields) {
 		if (!quarantined && lacksAof()) {
 			warnings.add("a restart loses held locks because AOF persistence is disabled (set appendonly yes and"
 					+ " appendfsync always, first with CONFIG SET because a restart would discard existing data, and then in"
-					+ " the configuration file, or set redlock.restart-quarantine unless this is a Redis Cluster)");
+					+ " the configuration file, and keep the AOF on a persistent volume, or set redlock.restart-quarantine)");
 		}
 		else if (!quarantined && repliesBeforeFsync()) {
 			warnings.add("with I/O threads, this version can reply before writing to the AOF, so a crash can lose held"
-					+ " locks (set io-threads 1 or, except on Redis Cluster, redlock.restart-quarantine)");
+					+ " locks (set io-threads 1 or redlock.restart-quarantine)");
 		}
-		if (get("run_id").isEmpty()) {
+		if (runId().isEmpty()) {
 			warnings.add("INFO is denied or reports no run_id, so a server that is listed twice cannot be detected"
 					+ " (grant +info or, if that does not help, verify that all nodes are different servers, and"
 					+ " set wait-for-replicas if they have replicas and support the WAIT command)");
@@ -129,7 +138,7 @@ public record ServerInfo(Map<String, String> fields) {
 	 * @param quarantined whether the restart quarantine covers a loss in a restart
 	 */
 	public boolean mayLoseKeys(boolean quarantined) {
-		return get("run_id").isEmpty() || evictsKeys() || (!quarantined && losesWritesInRestart());
+		return runId().isEmpty() || evictsKeys() || (!quarantined && losesWritesInRestart());
 	}
 
 	public String evictionPolicy() {

@@ -1,0 +1,266 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.simulation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
+
+import io.github.redlock.LockHandle;
+import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
+import io.github.redlock.internal.redis.ServerPolicy;
+import io.github.redlock.internal.redis.SessionLockNode;
+import io.github.redlock.internal.redis.driver.Topology;
+import io.github.redlock.simulation.ReplicatingServer.Restart;
+import io.github.redlock.support.TestClients;
+import io.github.redlock.support.VirtualTime;
+
+import org.springframework.data.redis.RedisConnectionFailureException;
+
+/**
+ * Simulates one or three servers that restart at any time, also together. Clients contend
+ * for one resource with renewed locks and leases, and can be cut off during a restart.
+ * Renewals and repairs reach a restarted server immediately. The invariants are:
+ * <ul>
+ * <li>A lock never has a second holder. That is all that a quarantine would guarantee if
+ * it kept every request from the server.</li>
+ * <li>A renewed lock survives if three servers restart a few seconds apart.</li>
+ * <li>By default, a server that has kept its AOF does not pause.</li>
+ * </ul>
+ */
+public final class PauseSimulation implements LongFunction<String> {
+
+	@Override
+	public String apply(long seed) {
+		return run(seed).failure();
+	}
+
+	static Result run(long seed) {
+		return new Run(seed).run();
+	}
+
+	/** The value of {@code redlock.restart-quarantine}. */
+	enum Setting implements LongPredicate {
+
+		/** As long as the TTL. Clients start at any time, and snapshots are outdated. */
+		QUARANTINE(Run.TTL),
+
+		/** The same, but only the lock's own TTL is long enough. */
+		SHORT_QUARANTINE(Duration.ofSeconds(3)),
+
+		/** Not set. All clients start first, and an AOF is either complete or gone. */
+		DEFAULT(null);
+
+		private final Duration quarantine;
+
+		Setting(Duration quarantine) {
+			this.quarantine = quarantine;
+		}
+
+		static Setting of(long seed) {
+			return List.of(values()).get((int) (seed % values().length));
+		}
+
+		@Override
+		public boolean test(long seed) {
+			return of(seed) == this;
+		}
+
+	}
+
+	/**
+	 * The result of a run.
+	 *
+	 * @param failure the first violated invariant, or {@code null} if there is none
+	 * @param locks how many locks were acquired
+	 */
+	record Result(String failure, int locks) {
+	}
+
+	/** One run. All times are in milliseconds. */
+	private static final class Run {
+
+		private static final Duration TTL = Duration.ofSeconds(24);
+
+		private static final int EVENTS = 8;
+
+		private final VirtualTime time = new VirtualTime();
+
+		private final Random random;
+
+		private final Setting setting;
+
+		private final List<ReplicatingServer> servers = new ArrayList<>();
+
+		private final List<Client> clients = new ArrayList<>();
+
+		private final List<LockHandle> holders = new ArrayList<>();
+
+		private int locks;
+
+		private String failure;
+
+		Run(long seed) {
+			this.random = Scenario.random(seed, "pause", 0);
+			this.setting = Setting.of(seed);
+			for (int i = (seed % 4 == 3) ? 1 : 3; i > 0; i--) {
+				this.servers.add(new ReplicatingServer(this.time, this.random, i, false));
+			}
+		}
+
+		Result run() {
+			advance(TTL.toMillis() + 2000);
+			IntStream.range(0, 3).forEach((i) -> this.clients.add(new Client()));
+			advance(1000);
+			if (this.setting == Setting.DEFAULT) {
+				restartWithAof();
+			}
+			if (this.servers.size() > 1) {
+				restartOneByOne();
+			}
+			for (int i = 0; i < EVENTS && this.failure == null; i++) {
+				this.servers.forEach(ReplicatingServer::save);
+				advance(this.random.nextLong(2 * TTL.toMillis()));
+				restartAtRandom();
+			}
+			advance(2 * TTL.toMillis());
+			return new Result(this.failure, this.locks);
+		}
+
+		private void restartWithAof() {
+			restart(this.servers, Restart.APPEND_ONLY_FILE, this.random.nextLong(3 * TTL.toMillis()));
+			advance(2000);
+			if (acquire("free").isCompletedExceptionally()) {
+				fail("outage: a server that has kept its AOF grants no lock");
+			}
+		}
+
+		private void restartOneByOne() {
+			CompletableFuture<LockHandle> kept = acquire("kept");
+			for (ReplicatingServer server : this.servers) {
+				restart(List.of(server), Restart.EMPTY, this.random.nextLong(1500));
+				advance(2000 + this.random.nextLong(3000));
+			}
+			advance(TTL.toMillis());
+			if (kept.isCompletedExceptionally() || !kept.join().isValid()) {
+				fail("loss: a renewed lock has not survived a rolling restart");
+			}
+		}
+
+		private CompletableFuture<LockHandle> acquire(String resource) {
+			CompletableFuture<LockHandle> lock = this.clients.get(0).redlock.acquireAsync(List.of(resource),
+					options(true));
+			advance(2000);
+			return lock;
+		}
+
+		private void restartAtRandom() {
+			for (Client client : this.clients) {
+				client.cutOffUntil = now() + (this.random.nextBoolean() ? this.random.nextLong(TTL.toMillis()) : 0);
+			}
+			Restart kind = List.of(Restart.values()).get(this.random.nextInt(Restart.values().length));
+			restart(this.servers.stream().filter((server) -> this.random.nextInt(4) > 0).toList(),
+					(kind == Restart.SNAPSHOT && this.setting == Setting.DEFAULT) ? Restart.EMPTY : kind,
+					this.random.nextLong(2000));
+			if (this.setting != Setting.DEFAULT && this.random.nextBoolean()) {
+				this.clients.add(new Client());
+			}
+		}
+
+		private void restart(List<ReplicatingServer> restarted, Restart kind, long downtime) {
+			restarted.forEach(ReplicatingServer::crash);
+			advance(downtime);
+			restarted.forEach((server) -> server.start(kind));
+		}
+
+		private static LockOptions options(boolean renewed) {
+			return LockOptions.builder().ttl(TTL).autoExtend(renewed).build();
+		}
+
+		private long now() {
+			return this.time.elapsed().toMillis();
+		}
+
+		private void advance(long millis) {
+			this.time.advance(Duration.ofMillis(millis));
+		}
+
+		private void within(long millis, Runnable action) {
+			this.time.schedule(TimeUnit.MILLISECONDS.toNanos(this.random.nextLong(millis)), action);
+		}
+
+		private void fail(String violation) {
+			if (this.failure == null) {
+				this.failure = violation + " at " + now() + "ms with " + this.setting;
+			}
+		}
+
+		/** One instance of an application. */
+		private final class Client {
+
+			private final Redlock redlock;
+
+			/** Until when this client cannot open a connection. */
+			private long cutOffUntil;
+
+			Client() {
+				ServerPolicy policy = new ServerPolicy(Run.this.setting.quarantine, TTL, false);
+				this.redlock = TestClients.builder()
+					.nodes(Run.this.servers.stream()
+						.map((server) -> new SessionLockNode(server.address.toString(), policy, Run.this.time,
+								Topology.DIRECT, () -> connect(server)))
+						.toList())
+					.time(Run.this.time)
+					.random(Run.this.random)
+					.values(() -> "value" + Run.this.random.nextLong())
+					.assemble();
+				within(2000, this::contend);
+			}
+
+			private SessionLockNode.Connection connect(ReplicatingServer server) {
+				if (now() < this.cutOffUntil) {
+					throw new RedisConnectionFailureException("no route to host");
+				}
+				return server.connect(() -> false);
+			}
+
+			private void contend() {
+				CompletionStage<Optional<LockHandle>> attempt = this.redlock.tryAcquireAsync(List.of("a"),
+						options(Run.this.random.nextBoolean()));
+				attempt.whenComplete((lock, error) -> {
+					if (error == null) {
+						lock.ifPresent(this::hold);
+					}
+					within(2000, this::contend);
+				});
+			}
+
+			private void hold(LockHandle lock) {
+				Run.this.locks++;
+				if (Run.this.holders.stream().anyMatch(LockHandle::isValid)) {
+					fail("exclusion: the lock has a second holder");
+				}
+				Run.this.holders.add(lock);
+				within(2 * TTL.toMillis(), () -> {
+					Run.this.holders.remove(lock);
+					CompletionStage<?> unused = lock.releaseAsync();
+				});
+			}
+
+		}
+
+	}
+
+}
