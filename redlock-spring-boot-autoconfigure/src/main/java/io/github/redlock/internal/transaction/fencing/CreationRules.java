@@ -5,28 +5,35 @@
 
 package io.github.redlock.internal.transaction.fencing;
 
+import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether an attempt of a {@link TableOpening} creates a missing table. A
  * migration or a restore may be running, whose own {@code CREATE TABLE} would then fail.
- * An attempt for which no caller waits therefore wants to see the same number of tables
- * as the previous one. This class is thread-safe.
+ * An attempt for which no caller waits therefore needs the number of tables to have
+ * stayed the same for a while. This class is thread-safe.
  */
 final class CreationRules {
 
-	private static final int UNKNOWN = -1;
+	private static final long QUIET_NANOS = Duration.ofSeconds(5).toNanos();
 
-	private final AtomicInteger tables = new AtomicInteger(UNKNOWN);
+	private final AtomicReference<@Nullable Count> tables = new AtomicReference<>();
+
+	private final LongSupplier clock;
 
 	private final Predicate<MissingTable> setting;
 
 	private final Supplier<Map<String, Object>> jpaProperties;
 
-	CreationRules(Predicate<MissingTable> setting, Supplier<Map<String, Object>> jpaProperties) {
+	CreationRules(Predicate<MissingTable> setting, Supplier<Map<String, Object>> jpaProperties, LongSupplier clock) {
+		this.clock = clock;
 		this.setting = setting;
 		this.jpaProperties = jpaProperties;
 	}
@@ -41,11 +48,14 @@ final class CreationRules {
 	boolean mayCreate(MissingTable missing, boolean awaited, boolean inUse) {
 		missing.besideEntities(this.jpaProperties.get());
 		int count = missing.countTables();
-		int earlier = this.tables.getAndSet(count);
+		long now = this.clock.getAsLong();
+		Count earlier = this.tables
+			.getAndUpdate((known) -> (known != null && known.tables == count) ? known : new Count(count, now));
+		boolean quiet = (earlier == null) ? inUse : earlier.tables == count && now - earlier.since >= QUIET_NANOS;
 		if (!this.setting.test(missing)) {
 			throw missing.obstacle();
 		}
-		if (!awaited && earlier != count && !(inUse && earlier == UNKNOWN)) {
+		if (!awaited && !quiet) {
 			throw missing.postponed();
 		}
 		return true;
@@ -53,7 +63,10 @@ final class CreationRules {
 
 	/** Record that the table exists. */
 	void reset() {
-		this.tables.set(UNKNOWN);
+		this.tables.set(null);
+	}
+
+	private record Count(int tables, long since) {
 	}
 
 }

@@ -72,7 +72,7 @@ public final class MySqlRemedies {
 				|| Stream.of(failure.getSuppressed()).anyMatch((each) -> ENGINE_REMEDY.equals(each.getMessage()))) {
 			return null;
 		}
-		if (failure instanceof UncategorizedSQLException jdbc) {
+		if (failure instanceof UncategorizedSQLException jdbc && jdbc.getClass() == UncategorizedSQLException.class) {
 			return new UncategorizedSQLException(ENGINE_REMEDY, jdbc.getSql(), error);
 		}
 		failure.addSuppressed(new InvalidDataAccessResourceUsageException(ENGINE_REMEDY));

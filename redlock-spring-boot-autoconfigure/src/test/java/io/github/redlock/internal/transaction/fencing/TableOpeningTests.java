@@ -75,7 +75,7 @@ class TableOpeningTests {
 			this.attempts.add(Thread.currentThread());
 			this.beforeAttempt.run();
 			return FencingTable.open(database, FencingTableName.DEFAULT, mayCreate);
-		}, new CreationRules(MissingTable::isSafeToCreate, Map::of), false, this.time);
+		}, new CreationRules(MissingTable::isSafeToCreate, Map::of, this.now::get), false, this.time);
 	}
 
 	private void failToOpen() {
@@ -112,8 +112,11 @@ class TableOpeningTests {
 		for (String table : List.of("seat", "hall")) {
 			this.jdbc.execute("CREATE TABLE " + table + " (id INT)");
 			retry();
+			this.now.addAndGet(Duration.ofSeconds(4).toNanos());
+			retry();
 			assertThat(this.opening.obstacle()).hasMessageContaining("stopped changing");
 		}
+		this.now.addAndGet(Duration.ofSeconds(1).toNanos());
 		retry();
 		assertThat(this.opening.obstacle()).isNull();
 		assertThat(this.jdbc.queryForList("SELECT * FROM redlock_fence")).isEmpty();
