@@ -9,15 +9,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
 import io.github.redlock.LockMode;
+import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.LockOptions;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.actuate.RedlockHealth;
+import io.github.redlock.annotation.ScheduledLock;
+import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockMetricsAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockProperties.ClientType;
@@ -50,6 +55,8 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -204,20 +211,35 @@ class RestartIT {
 
 	@Test
 	@Tag("long")
+	void cronJobDoesNotWaitForLifetimeOfItsReservation() {
+		RedisServer server = this.opened.add(new RedisServer());
+		listing(server.port()).withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class))
+			.withUserConfiguration(Job.class)
+			.withPropertyValues("redlock.ttl=2s")
+			.run((context) -> {
+				restart(server);
+				assertLocksWithoutPause(context.getBean(Redlock.class), "a");
+				int runs = context.getBean(Job.class).runs();
+				await().atMost(Duration.ofSeconds(20)).until(() -> context.getBean(Job.class).runs() > runs + 1);
+			});
+	}
+
+	@Test
+	@Tag("long")
 	void quarantineAcceptsLongerTtlAndLetsRepairsThrough() {
 		RedisServers servers = this.opened.add(new RedisServers(3));
-		run(this.runner.withPropertyValues(servers.properties()).withPropertyValues("redlock.restart-quarantine=1s"),
-				(redlock) -> {
-					LockHandle lock = redlock.acquire("a", WAITING.toBuilder().ttl(Duration.ofSeconds(2)).build());
-					lock.extend(Duration.ofMinutes(10));
-					for (RedisServer server : servers.servers()) {
-						await().until(() -> servers.holding("redlock:a") == 3);
-						restart(server);
-					}
+		run(this.runner.withPropertyValues(servers.properties())
+			.withPropertyValues("redlock.restart-quarantine=2s", "redlock.ttl=2s"), (redlock) -> {
+				LockHandle lock = redlock.acquire("a", WAITING.toBuilder().ttl(Duration.ofSeconds(2)).build());
+				lock.extend(Duration.ofMinutes(10));
+				for (RedisServer server : servers.servers()) {
 					await().until(() -> servers.holding("redlock:a") == 3);
-					assertNoQuorum(redlock, "b", LONG_LEASE).withMessageContaining("redlock.restart-quarantine");
-					assertThat(lock.release()).isTrue();
-				});
+					restart(server);
+				}
+				await().until(() -> servers.holding("redlock:a") == 3);
+				assertNoQuorum(redlock, "b", LONG_LEASE).withMessageContaining("redlock.restart-quarantine");
+				assertThat(lock.release()).isTrue();
+			});
 	}
 
 	@Tag("long")
@@ -272,6 +294,50 @@ class RestartIT {
 			address.blackHole(false);
 			assertLocksWithoutPause(redlock, "b");
 		});
+	}
+
+	@Test
+	void survivingKeyKeepsRivalOutUntilHolderThatLostItsQuorumReleases() {
+		RedisServers servers = this.opened.add(new RedisServers(3));
+		Jedis third = this.opened.add(servers.server(2).connect());
+		run(this.runner.withPropertyValues(servers.properties()), (redlock) -> {
+			LockHandle lock = redlock.acquire("a", LONG_LEASE);
+			await().until(() -> servers.holding("redlock:a") == 3);
+			third.del("redlock:a");
+			restart(servers.server(1));
+			RedlockHealth.of(redlock);
+			assertThat(lock.lost()).succeedsWithin(Duration.ofSeconds(20));
+			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", NO_WAIT));
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::close);
+			assertLocksWithoutPause(redlock, "a");
+		});
+	}
+
+	@Test
+	void serverThatRestartsAsReplicaPausesAfterItsPromotion() {
+		RedisServer server = this.opened.add(new RedisServer());
+		RedisServer absent = this.opened.add(new RedisServer());
+		absent.kill();
+		RedisServer restarted = this.opened
+			.add(new RedisServer("--replicaof", "127.0.0.1", String.valueOf(absent.port())));
+		TcpProxy address = this.opened.add(new TcpProxy(server.port()));
+		run(listing(address.port()), (redlock) -> {
+			redlock.acquire("a").close();
+			address.setTarget(restarted.port());
+			address.cut();
+			Jedis jedis = this.opened.add(restarted.connect());
+			await().atMost(Duration.ofSeconds(20)).until(() -> jedis.clientList().lines().count() > 1);
+			jedis.replicaofNoOne();
+			awaitPause(redlock, "a");
+		});
+	}
+
+	@Test
+	void shortQuarantineDoesNotShortenPause() {
+		RedisServer server = this.opened.add(new RedisServer());
+		run(listing(server.port()).withPropertyValues("redlock.restart-quarantine=2s"),
+				(redlock) -> assertNoQuorum(redlock, "a", NO_WAIT.toBuilder().ttl(Duration.ofSeconds(2)).build())
+					.withMessageMatching("(?s).*for another [123]\\ds.*"));
 	}
 
 	@Test
@@ -418,6 +484,23 @@ class RestartIT {
 
 	private static double countErrors(MeterRegistry meters) {
 		return meters.find("redlock.node.errors").counters().stream().mapToDouble(Counter::count).sum();
+	}
+
+	@EnableScheduling
+	static class Job {
+
+		private final AtomicInteger runs = new AtomicInteger();
+
+		@Scheduled(cron = "* * * * * *")
+		@ScheduledLock(name = "report")
+		public void run() {
+			this.runs.incrementAndGet();
+		}
+
+		public int runs() {
+			return this.runs.get();
+		}
+
 	}
 
 }

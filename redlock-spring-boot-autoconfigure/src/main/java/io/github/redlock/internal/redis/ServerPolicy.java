@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param restartQuarantine the length of the {@link RestartPause}, which then applies to
  * every server that has just started. Zero disables the pause
- * @param defaultTtl the client's default TTL, which is the length without a quarantine
+ * @param defaultTtl the client's default TTL, which is the least length
  * @param allowEviction whether the operator accepts that a server can evict held locks
  */
 public record ServerPolicy(@Nullable Duration restartQuarantine, Duration defaultTtl, boolean allowEviction) {
@@ -35,7 +35,8 @@ public record ServerPolicy(@Nullable Duration restartQuarantine, Duration defaul
 	 * lock on the same resource has probably had the same TTL.
 	 */
 	Duration pause(Duration ttl) {
-		Duration length = (this.restartQuarantine != null) ? this.restartQuarantine : this.defaultTtl;
+		Duration length = (this.restartQuarantine != null && this.restartQuarantine.compareTo(this.defaultTtl) > 0)
+				? this.restartQuarantine : this.defaultTtl;
 		Duration own = (ttl.compareTo(MAX_PAUSE_FOR_TTL) < 0) ? ttl : MAX_PAUSE_FOR_TTL;
 		return (own.compareTo(length) > 0) ? own : length;
 	}

@@ -53,6 +53,10 @@ final class StrayAddresses {
 				&& origin.getLocation() != null)) {
 			return;
 		}
+		// In YAML, a value can continue on the next line.
+		if (String.valueOf(origin.getResource().getFilename()).matches("(?i).*\\.ya?ml")) {
+			return;
+		}
 		List<String> lines = read(origin.getResource());
 		Predicate<String> setsList = Pattern.compile(Pattern.quote(property.getPropertyName()) + "\\s*[=:].*")
 			.asMatchPredicate();
@@ -109,7 +113,7 @@ final class StrayAddresses {
 
 	/** A line such as {@code spring.data.redis.port:6379} is an ordinary property. */
 	private static boolean hasPort(Matcher stray, String port) {
-		return port.equals(stray.group(2)) && !stray.group(1).matches("(?i).*port");
+		return port.equals(stray.group(2)) && !stray.group(1).matches("(?i).*port|(redlock|spring)\\..*");
 	}
 
 	/**

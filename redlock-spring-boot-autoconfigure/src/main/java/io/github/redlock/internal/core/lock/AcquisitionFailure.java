@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.core.options.LockSettings;
 import io.github.redlock.internal.core.quorum.NodeGroup;
@@ -93,13 +94,13 @@ record AcquisitionFailure(Reason reason, String detail, @Nullable String owner, 
 	}
 
 	/** Describe the failure of a caller that has not contacted the nodes itself. */
-	static AcquisitionFailure noTurn(LockSettings settings, NodeGroup nodes) {
+	static AcquisitionFailure noTurn(List<String> resources, LockSettings settings, NodeGroup nodes) {
 		if (!nodes.quorum.isAvailable()) {
 			return findDriverFault(
 					nodes.members.stream().flatMap((member) -> Stream.ofNullable(member.health.failure())))
 				.orElse(NO_QUORUM);
 		}
-		return nodes.findBlockingPause(settings.ttl())
+		return nodes.findBlockingPause(LockRequest.ttlForPause(resources, settings.ttl()))
 			.map((pause) -> new AcquisitionFailure(Reason.NO_QUORUM,
 					"no quorum of nodes is available, because " + pause.describe(), null, pause.error()))
 			.orElseGet(() -> held(settings, null));

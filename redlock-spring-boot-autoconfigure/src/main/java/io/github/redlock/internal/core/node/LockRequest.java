@@ -58,6 +58,15 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 		this(resources, value, ttl, token, 1, 1, 0, null);
 	}
 
+	/**
+	 * Return the TTL for which a restarted server makes an acquisition wait. The
+	 * reservation of a cron run lasts until the next run, but only its lock keeps holders
+	 * apart.
+	 */
+	public static Duration ttlForPause(List<String> resources, Duration ttl) {
+		return resources.get(0).startsWith(ReservedPrefixes.RESERVATION) ? Duration.ZERO : ttl;
+	}
+
 	public LockRequest withTtl(Duration ttl) {
 		return new LockRequest(this.resources, this.value, ttl, this.token, this.block, this.maxHolders, this.index,
 				this.ticket);

@@ -7,14 +7,20 @@ package io.github.redlock.internal.boot.properties;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 import io.github.redlock.RedlockConfigurationException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
+import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.io.ByteArrayResource;
+import org.springframework.core.io.FileSystemResource;
 import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -45,9 +51,20 @@ class StrayAddressesTests {
 			"N=localhost:6379|redis.port=6379|redis.url=redis://redis2", "N=redis1:6379|  app.timeout 6379",
 			"N=redis1:6379|debug.flag", "N=redis1:6379|redis2=6379", "N=redis1:6379|#redis2:6379",
 			"N=redis1:6379|N=redis1:6379", "N=redis1:6379|#---|N=redis2:6379", "N=a,b,c|N=localhost:6379",
-			"N=redis1:6379|a=b|redis2:6379" })
+			"N=redis1:6379|a=b|redis2:6379", "N=redis1:7000|redlock.ttl:7000" })
 	void acceptsOtherProperties(String file) {
 		assertThatNoException().isThrownBy(() -> check(file));
+	}
+
+	@Test
+	void acceptsYamlValueThatContinuesOnNextLine(@TempDir Path directory) throws IOException {
+		Path file = Files.writeString(directory.resolve("application.yml"),
+				"redlock.nodes: redis1:6379,\n  redis2:6379\n");
+		MockEnvironment environment = new MockEnvironment();
+		new YamlPropertySourceLoader().load("file", new FileSystemResource(file))
+			.forEach(environment.getPropertySources()::addFirst);
+		ConfigurationPropertySources.attach(environment);
+		assertThatNoException().isThrownBy(() -> NodeListSources.check(environment, "redlock.nodes"));
 	}
 
 	private static void check(String file) throws IOException {
