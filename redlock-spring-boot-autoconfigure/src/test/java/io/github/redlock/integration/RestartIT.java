@@ -297,6 +297,26 @@ class RestartIT {
 	}
 
 	@Test
+	void renewalThatFindsLossDuringPauseLeavesSurvivingKeyUntilRelease() {
+		RedisServers servers = this.opened.add(new RedisServers(3));
+		run(this.runner.withPropertyValues(servers.properties()), (redlock) -> {
+			LockHandle lock = redlock.acquire("a", LONG_LEASE);
+			await().until(() -> servers.holding("redlock:a") == 3);
+			restart(servers.server(1));
+			RedlockHealth.of(redlock);
+			await().atMost(Duration.ofSeconds(20)).until(() -> servers.holding("redlock:a") == 3);
+			// The check after the restart is over, so only the extension can see this
+			// loss.
+			this.opened.add(servers.server(1).connect()).del("redlock:a");
+			this.opened.add(servers.server(2).connect()).del("redlock:a");
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> lock.extend(Duration.ofMinutes(2)));
+			assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> redlock.acquire("a", NO_WAIT));
+			assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::close);
+			assertLocksWithoutPause(redlock, "a");
+		});
+	}
+
+	@Test
 	void survivingKeyKeepsRivalOutUntilHolderThatLostItsQuorumReleases() {
 		RedisServers servers = this.opened.add(new RedisServers(3));
 		Jedis third = this.opened.add(servers.server(2).connect());
