@@ -66,6 +66,17 @@ class DefaultLockExpiryTests {
 		this.redlock.run("abandoned", LockHandle::ensureValid);
 	}
 
+	@Test
+	void leaseThatIsLostEarlyLeavesItsThreadWhenItsTimeHasElapsed() {
+		this.redlock.getLock("abandoned", LockOptions.builder().ttl(TTL).autoExtend(false).build()).lock();
+		LockHandle handle = ThreadScopes.get().current().orElseThrow();
+		this.cluster.nodes().forEach((node) -> node.delete("abandoned"));
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> handle.extend(TTL));
+		assertThat(ThreadScopes.get().all()).hasSize(1);
+		this.cluster.time().advance(TTL);
+		assertThat(ThreadScopes.get().all()).isEmpty();
+	}
+
 	@ParameterizedTest
 	@MethodSource("leases")
 	void lateUnlockStillReportsTheLoss(LockOptions lease) {
