@@ -51,7 +51,8 @@ record InstanceView(String id, String name, int port, boolean leader, boolean in
 		UP,
 
 		/**
-		 * The node is available, but is slow or has failed recently.
+		 * The node is available, but is slow, has failed recently, or grants no lock
+		 * after a restart.
 		 */
 		DEGRADED,
 

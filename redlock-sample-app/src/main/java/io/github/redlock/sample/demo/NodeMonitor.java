@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.github.redlock.RedlockStatus;
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.sample.demo.InstanceView.NodeState;
@@ -21,7 +22,8 @@ import org.springframework.stereotype.Component;
 
 /**
  * Converts the node status that the Redlock client reports into views for the demo page.
- * An available node is reported as degraded if it is slow or has failed recently.
+ * An available node is reported as degraded if it is slow, has failed recently, or grants
+ * no lock after a restart.
  * <p>
  * This class is thread-safe.
  */
@@ -63,7 +65,10 @@ class NodeMonitor {
 		Long failed = this.failedAt.get(node.name());
 		boolean failedRecently = failed != null && System.nanoTime() - failed < FAILURE_WINDOW.toNanos();
 		boolean slow = node.roundTrip().filter((time) -> time.compareTo(SLOW_ROUND_TRIP) > 0).isPresent();
-		return (failedRecently || slow) ? NodeState.DEGRADED : NodeState.UP;
+		boolean restarted = node.reason()
+			.filter((reason) -> reason == FailureReason.RESTARTED || reason == FailureReason.QUARANTINED)
+			.isPresent();
+		return (failedRecently || slow || restarted) ? NodeState.DEGRADED : NodeState.UP;
 	}
 
 }

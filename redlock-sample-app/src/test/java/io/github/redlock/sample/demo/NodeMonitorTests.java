@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
 import io.github.redlock.RedlockStatus;
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.sample.demo.InstanceView.NodeState;
@@ -27,7 +28,11 @@ class NodeMonitorTests {
 	private final NodeMonitor monitor = new NodeMonitor();
 
 	private NodeView view(boolean available, Duration roundTrip) {
-		NodeStatus node = new NodeStatus("a:1", available, Duration.ofSeconds(7), Optional.empty(),
+		return view(available, roundTrip, Optional.empty());
+	}
+
+	private NodeView view(boolean available, Duration roundTrip, Optional<FailureReason> reason) {
+		NodeStatus node = new NodeStatus("a:1", available, Duration.ofSeconds(7), reason,
 				Optional.of("connection refused"), Optional.of(roundTrip), Optional.of("Redis 7.0.15"), List.of());
 		return this.monitor
 			.nodes(new RedlockStatus("redlock", 1, List.of(node), List.of(), List.of(),
@@ -52,6 +57,13 @@ class NodeMonitorTests {
 	void reportsSlowNodeAsDegraded() {
 		assertThat(view(true, Duration.ofMillis(100)).state()).isEqualTo(NodeState.UP);
 		assertThat(view(true, Duration.ofMillis(101)).state()).isEqualTo(NodeState.DEGRADED);
+	}
+
+	@Test
+	void reportsNodeThatGrantsNoLockAfterRestartAsDegraded() {
+		for (FailureReason reason : List.of(FailureReason.RESTARTED, FailureReason.QUARANTINED)) {
+			assertThat(view(true, Duration.ofMillis(2), Optional.of(reason)).state()).isEqualTo(NodeState.DEGRADED);
+		}
 	}
 
 	@Test
