@@ -46,9 +46,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * the TTL. By default, 2s, but a set of three or more nodes gives up a connection on
  * which the server is silent after 1.2s.
  * @param restartQuarantine How long a Redis server that has started grants no new lock,
- * so that the locks that it may have lost expire first. Use the longest TTL. When not
- * set, the pause lasts for the default TTL, and applies only to a server that is seen to
- * restart without its data. Set to 0 to disable the pause.
+ * so that the locks that it may have lost expire first. Use the longest TTL. The pause is
+ * never shorter than the default TTL. When not set, the pause lasts for the default TTL,
+ * and applies only to a server that is seen to restart without its data. Set to 0 to
+ * disable the pause.
  * @param allowEviction Whether to start although a server can evict keys. Such a server
  * can delete a held lock and grant it to a second caller.
  * @param waitForReplicas Number of replicas that must acknowledge a lock before a node's

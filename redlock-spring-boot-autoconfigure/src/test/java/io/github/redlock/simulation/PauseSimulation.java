@@ -216,7 +216,9 @@ public final class PauseSimulation implements LongFunction<String> {
 			private long cutOffUntil;
 
 			Client() {
-				ServerPolicy policy = new ServerPolicy(Run.this.setting.quarantine, TTL, false);
+				// A longer default TTL would prolong a short quarantine.
+				Duration quarantine = Run.this.setting.quarantine;
+				ServerPolicy policy = new ServerPolicy(quarantine, (quarantine != null) ? quarantine : TTL, false);
 				this.redlock = TestClients.builder()
 					.nodes(Run.this.servers.stream()
 						.map((server) -> new SessionLockNode(server.address.toString(), policy, Run.this.time,
