@@ -13,6 +13,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.dao.OptimisticLockingFailureException;
@@ -54,12 +56,6 @@ class DocumentedLimitsIT {
 			assertThat(sold()).isOne();
 		}
 
-		@Test
-		void workerThatIgnoresDeadlockLosesUpdateAtDefaultIsolation() {
-			sellWithTwoWorkers(this.context, TransactionDefinition.ISOLATION_DEFAULT);
-			assertThat(sold()).isOne();
-		}
-
 		/**
 		 * Let two workers share one lock. The first ignores a deadlock, and the second
 		 * commits between the read and the write of the first.
@@ -88,19 +84,28 @@ class DocumentedLimitsIT {
 
 	abstract static class InnoDbContract extends Contract {
 
-		@Test
-		void workerThatIgnoresDeadlockIsRejectedAtReadCommitted() {
-			assertThatExceptionOfType(OptimisticLockingFailureException.class)
-				.isThrownBy(() -> sellWithTwoWorkers(this.context, TransactionDefinition.ISOLATION_READ_COMMITTED))
-				.withMessageContaining("has ended too early");
+		@ParameterizedTest
+		@ValueSource(ints = { TransactionDefinition.ISOLATION_DEFAULT, TransactionDefinition.ISOLATION_READ_COMMITTED })
+		void workerThatIgnoresDeadlockIsRejected(int isolation) {
+			assertFirstWorkerIsRejected(this.context, isolation);
 		}
 
 		@Test
-		void workerThatIgnoresDeadlockLosesUpdateAtReadCommittedWithoutAutoCommit() {
+		void workerThatIgnoresDeadlockIsRejectedAtReadCommittedWithoutAutoCommit() {
 			try (ConfigurableApplicationContext other = run(
 					application().properties("spring.datasource.hikari.auto-commit=false"))) {
-				sellWithTwoWorkers(other, TransactionDefinition.ISOLATION_READ_COMMITTED);
+				assertFirstWorkerIsRejected(other, TransactionDefinition.ISOLATION_READ_COMMITTED);
 			}
+		}
+
+		/**
+		 * Each store writes a random version, so the second token cannot pass for the
+		 * first.
+		 */
+		private void assertFirstWorkerIsRejected(ConfigurableApplicationContext application, int isolation) {
+			assertThatExceptionOfType(OptimisticLockingFailureException.class)
+				.isThrownBy(() -> sellWithTwoWorkers(application, isolation))
+				.withMessageContaining("has ended too early");
 			assertThat(sold()).isOne();
 		}
 
@@ -108,6 +113,12 @@ class DocumentedLimitsIT {
 
 	@Nested
 	class H2 extends Contract implements OnDatabase.H2 {
+
+		@Test
+		void workerThatIgnoresDeadlockLosesUpdateAtDefaultIsolation() {
+			sellWithTwoWorkers(this.context, TransactionDefinition.ISOLATION_DEFAULT);
+			assertThat(sold()).isOne();
+		}
 
 	}
 
