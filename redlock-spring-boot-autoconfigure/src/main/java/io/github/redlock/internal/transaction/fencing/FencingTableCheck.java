@@ -81,10 +81,10 @@ final class FencingTableCheck {
 	}
 
 	/**
-	 * Check that locking a row leaves it unchanged, as
-	 * {@link FencingTable#versionInSnapshot} requires. A trigger that sets a timestamp on
-	 * each update changes the row. The transaction would then read its own write instead
-	 * of its snapshot, and miss that the snapshot is stale.
+	 * Check that locking a row leaves it unchanged, as {@link FencingTable#lockUnchanged}
+	 * requires. A trigger that sets a timestamp on each update changes the row. The
+	 * transaction would then read its own write instead of its snapshot, and miss that
+	 * the snapshot is stale.
 	 */
 	private void checkOnMySql() throws SQLException {
 		try {

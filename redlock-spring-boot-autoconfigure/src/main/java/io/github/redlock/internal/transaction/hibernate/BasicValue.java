@@ -35,6 +35,7 @@ record BasicValue(Type type, Object value, SessionImplementor session) {
 	private static final int MAX_DEPTH = 12;
 
 	@Override
+	@SuppressWarnings("ReferenceEquality") // Its own equals() may compare only an ID.
 	public boolean equals(@Nullable Object other) {
 		if (!(other instanceof BasicValue that)) {
 			return false;
