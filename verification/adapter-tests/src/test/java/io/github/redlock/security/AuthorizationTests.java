@@ -27,7 +27,7 @@ import org.apache.shiro.mgt.DefaultSecurityManager;
 import org.apache.shiro.mgt.SecurityManager;
 import org.apache.shiro.realm.SimpleAccountRealm;
 import org.apache.shiro.spring.security.interceptor.AuthorizationAttributeSourceAdvisor;
-import org.apache.shiro.subject.SimplePrincipalCollection;
+import org.apache.shiro.subject.ImmutablePrincipalCollection;
 import org.apache.shiro.subject.Subject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -315,7 +315,7 @@ class AuthorizationTests {
 		void as(String user, ApplicationContext context, Runnable action) {
 			if (Shiro.class.isAssignableFrom(this.configuration)) {
 				new Subject.Builder(context.getBean(DefaultSecurityManager.class))
-					.principals(new SimplePrincipalCollection(user, "staff"))
+					.principals(ImmutablePrincipalCollection.ofSinglePrincipal(user, "staff"))
 					.sessionCreationEnabled(false)
 					.buildSubject()
 					.execute(action);
