@@ -33,7 +33,8 @@ final class SnapshotCheck {
 
 	/**
 	 * Begin a check, before the rows are locked. A rollback after that could turn the
-	 * lock on a new row into a lock on its gap.
+	 * lock on a new row into a lock on its gap, or unlock a row, so that workers that
+	 * share a lock would have to wait for it twice.
 	 * @param discardable {@code false} if the transaction is known to have used a table.
 	 * The query then waits until the rows are locked, so that its snapshot has whatever
 	 * the previous holder commits until then
