@@ -16,17 +16,18 @@
 		<maven.deploy.skip>true</maven.deploy.skip>
 		<maven.install.skip>true</maven.install.skip>
 		<jmh.version>1.37</jmh.version>
-		<redisson.version>4.8.0</redisson.version>
+		<redisson.version>4.9.0</redisson.version>
 		<shedlock.version>7.10.1</shedlock.version>
-		<!-- These options are described in docs/design/performance.md. -->
+		<!-- These options are described in README.md. -->
 		<benchmarks.only>transactions,locks,replica,cluster,contention</benchmarks.only>
+		<benchmarks.rows/>
 		<benchmarks.rounds>7</benchmarks.rounds>
 		<!-- Milliseconds of each implementation's warm-up, and of its turn in a round. -->
 		<benchmarks.warm-up>20000</benchmarks.warm-up>
 		<benchmarks.slice>800</benchmarks.slice>
 		<!-- Microseconds added to each round trip, and the appendfsync policy or "off". -->
 		<benchmarks.rtt>500</benchmarks.rtt>
-		<benchmarks.fsync>always</benchmarks.fsync>
+		<benchmarks.fsync>off</benchmarks.fsync>
 		<!-- The directories that contain initdb and mysqld. -->
 		<benchmarks.postgresql/>
 		<benchmarks.mysql>${project.basedir}/../../target/servers/mysql/bin</benchmarks.mysql>
@@ -90,8 +91,12 @@
 			<version>${shedlock.version}</version>
 		</dependency>
 		<dependency>
-			<groupId>org.springframework</groupId>
-			<artifactId>spring-jdbc</artifactId>
+			<groupId>org.springframework.data</groupId>
+			<artifactId>spring-data-jpa</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.hibernate.orm</groupId>
+			<artifactId>hibernate-core</artifactId>
 		</dependency>
 		<dependency>
 			<groupId>com.zaxxer</groupId>
@@ -142,6 +147,7 @@
 							<skip>${benchmarks.skip}</skip>
 							<executable>${benchmarks.java}</executable>
 							<arguments>
+								<argument>-Dbenchmarks.rows=${benchmarks.rows}</argument>
 								<argument>-Dbenchmarks.rtt=${benchmarks.rtt}</argument>
 								<argument>-Dbenchmarks.fsync=${benchmarks.fsync}</argument>
 								<argument>-Dbenchmarks.postgresql=${benchmarks.postgresql}</argument>

@@ -5,6 +5,8 @@
 			<pattern>%d{HH:mm:ss.SSS} %level %logger{20} - %msg%n</pattern>
 		</encoder>
 	</appender>
+	<!-- Some forms lock inside a transaction on purpose. -->
+	<logger name="io.github.redlock.latelock" level="ERROR"/>
 	<root level="WARN">
 		<appender-ref ref="console"/>
 	</root>

@@ -84,7 +84,7 @@ final class Benchmarks {
 
 	private Scenario scenario(String name) {
 		return switch (name) {
-			case "transactions" -> () -> LockedTransactions.run(this.rounds).forEach(this.report::addWithChart);
+			case "transactions" -> () -> LockedTransactions.run(this.report, this.rounds);
 			case "locks" -> () -> this.report.addWithChart(UncontendedLocks.standalone(this.rounds));
 			case "replica" -> () -> this.report.add(UncontendedLocks.replicated(this.rounds));
 			case "cluster" -> () -> this.report.add(UncontendedLocks.cluster(this.rounds));

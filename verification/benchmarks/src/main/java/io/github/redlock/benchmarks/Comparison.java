@@ -17,6 +17,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import org.springframework.util.Assert;
 
 /**
  * Compares the throughput of several implementations under several workloads. The
@@ -31,6 +36,15 @@ final class Comparison<W> {
 	static final Duration WARM_UP = Duration.ofMillis(Long.getLong("benchmarks.warm-up", 20_000));
 
 	static final Duration SLICE = Duration.ofMillis(Long.getLong("benchmarks.slice", 800));
+
+	private static final Pattern ROWS = Pattern.compile(System.getProperty("benchmarks.rows", ""));
+
+	/** The threads outlive a slice, so that {@link ClientCpu} can read their time. */
+	private static final ExecutorService CALLERS = Executors.newCachedThreadPool((task) -> {
+		Thread thread = new Thread(task, "caller");
+		thread.setDaemon(true);
+		return thread;
+	});
 
 	private final String title;
 
@@ -66,9 +80,16 @@ final class Comparison<W> {
 
 	/** Measure each workload, after one round whose results are discarded. */
 	void measure(List<W> workloads, int rounds, Duration slice) throws Exception {
-		List<Map.Entry<String, Implementation<W>>> order = new ArrayList<>(this.implementations.entrySet());
 		for (W workload : workloads) {
 			warmUp(names(), workload, slice);
+			measureWarm(List.of(workload), rounds, slice);
+		}
+	}
+
+	/** Measure each workload, and discard no round. */
+	void measureWarm(List<W> workloads, int rounds, Duration slice) throws Exception {
+		List<Map.Entry<String, Implementation<W>>> order = new ArrayList<>(this.implementations.entrySet());
+		for (W workload : workloads) {
 			Map<String, List<Double>> results = new LinkedHashMap<>();
 			for (int round = 0; round < rounds; round++) {
 				for (Map.Entry<String, Implementation<W>> entry : order) {
@@ -106,6 +127,17 @@ final class Comparison<W> {
 		return Report.ratios(rates(workload, name), rates(workload, this.baseline));
 	}
 
+	/**
+	 * Return the rows of a table whose headings the option {@code benchmarks.rows}
+	 * selects.
+	 */
+	static <T> List<T> select(List<T> rows, Function<T, String> heading) {
+		List<T> selected = rows.stream().filter((row) -> ROWS.matcher(heading.apply(row)).find()).toList();
+		Assert.state(!selected.isEmpty(), () -> "'benchmarks.rows' (" + ROWS + ") matches none of these rows: "
+				+ rows.stream().map(heading).collect(Collectors.joining("; ")));
+		return selected;
+	}
+
 	/** Repeat an operation on several threads, and return the operations per second. */
 	static double repeat(Operation operation, int threads, Duration duration)
 			throws InterruptedException, ExecutionException {
@@ -119,17 +151,11 @@ final class Comparison<W> {
 			while (System.nanoTime() - start < duration.toNanos());
 			return count;
 		};
-		ExecutorService executor = Executors.newFixedThreadPool(threads);
-		try {
-			long total = 0;
-			for (Future<Long> count : executor.invokeAll(Collections.nCopies(threads, caller))) {
-				total += count.get();
-			}
-			return total * 1e9 / (System.nanoTime() - start);
+		long total = 0;
+		for (Future<Long> count : CALLERS.invokeAll(Collections.nCopies(threads, caller))) {
+			total += count.get();
 		}
-		finally {
-			executor.shutdown();
-		}
+		return total * 1e9 / (System.nanoTime() - start);
 	}
 
 	@FunctionalInterface

@@ -115,6 +115,10 @@ final class Database implements AutoCloseable {
 		return this.url;
 	}
 
+	long roundTrips() {
+		return this.proxy.roundTrips();
+	}
+
 	@Override
 	public void close() {
 		if (this.process != null) {

@@ -13,6 +13,9 @@ import java.net.Socket;
 import java.util.Arrays;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -20,7 +23,13 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class DelayProxy implements AutoCloseable {
 
-	private final ExecutorService readers = Executors.newCachedThreadPool();
+	static final String THREAD_NAME = "delay-proxy";
+
+	private static final ThreadFactory THREADS = (task) -> new Thread(task, THREAD_NAME);
+
+	private final ExecutorService readers = Executors.newCachedThreadPool(THREADS);
+
+	private final LongAdder roundTrips = new LongAdder();
 
 	private final ServerSocket listener;
 
@@ -45,18 +54,31 @@ final class DelayProxy implements AutoCloseable {
 		return this.listener.getLocalPort();
 	}
 
+	/** Return how often a server has responded after its client had sent something. */
+	long roundTrips() {
+		return this.roundTrips.sum();
+	}
+
 	private void serve(Socket client, int target, long delayNanos) throws IOException {
-		ExecutorService writer = Executors.newSingleThreadExecutor();
+		ExecutorService writer = Executors.newSingleThreadExecutor(THREADS);
+		AtomicBoolean requested = new AtomicBoolean();
 		try (client; Socket server = new Socket(InetAddress.getLoopbackAddress(), target)) {
 			client.setTcpNoDelay(true);
 			server.setTcpNoDelay(true);
 			this.readers.execute(() -> untilDisconnected(() -> {
 				try (server) {
-					client.getInputStream().transferTo(server.getOutputStream());
+					byte[] request = new byte[65_536];
+					for (int length; (length = client.getInputStream().read(request)) >= 0;) {
+						requested.set(true);
+						server.getOutputStream().write(request, 0, length);
+					}
 				}
 			}));
 			byte[] buffer = new byte[65_536];
 			for (int length; (length = server.getInputStream().read(buffer)) >= 0;) {
+				if (requested.getAndSet(false)) {
+					this.roundTrips.increment();
+				}
 				byte[] reply = Arrays.copyOf(buffer, length);
 				long due = System.nanoTime() + delayNanos;
 				writer.execute(() -> untilDisconnected(() -> {

@@ -49,15 +49,19 @@ final class Interfaces {
 				RedissonCalls redisson = new RedissonCalls(theirs)) {
 			redisson.createSemaphores(SHORT.calls);
 			redisson.createSemaphores(LONG.calls);
-			List<Comparison<Workload>> single = compare(library, redisson, Feature.EXCLUSIVE, Feature.READ,
-					Feature.WRITE, Feature.PERMIT);
+			List<Comparison<Workload>> single = Comparison.select(
+					compare(library, redisson, Feature.EXCLUSIVE, Feature.READ, Feature.WRITE, Feature.PERMIT),
+					Comparison::title);
 			List<Comparison<Workload>> several = compare(library, redisson, Feature.SEVERAL);
+			several.removeIf((each) -> single.stream().noneMatch((other) -> other.title().equals(each.title())));
 			for (Comparison<Workload> comparison : single) {
 				comparison.warmUp(comparison.names(), new Workload(SHORT, THREADS),
 						Comparison.WARM_UP.dividedBy(single.size()));
 			}
 			measure(report, "Interfaces with one resource", single, ONE_RESOURCE, rounds);
-			measure(report, "Interfaces with several resources", several, MANY_RESOURCES, rounds);
+			if (!several.isEmpty()) {
+				measure(report, "Interfaces with several resources", several, MANY_RESOURCES, rounds);
+			}
 		}
 	}
 

@@ -8,48 +8,40 @@ package io.github.redlock.benchmarks;
 import java.sql.DatabaseMetaData;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.github.redlock.annotation.DistributedLock;
 
-import org.springframework.boot.Banner;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Import;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.jdbc.support.MetaDataAccessException;
-import org.springframework.transaction.annotation.EnableTransactionManagement;
-import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.Assert;
 
 /**
- * Compares ways to protect a transactional method that reads and updates one row, on
- * PostgreSQL and MySQL. The run fails if an update is lost.
+ * Compares each {@link Form} with the same code under Redisson, on PostgreSQL and MySQL.
+ * The run fails if an update is lost.
  */
 final class LockedTransactions implements AutoCloseable {
 
-	private static final int ROWS = 10_000;
+	private static final Threads ONE = new Threads(1);
 
-	private static final int THREADS = 16;
+	private static final Threads MANY = new Threads(16);
 
-	private static final Workload MANY_THREADS = new Workload("16 threads", THREADS, ROWS);
-
-	private static final List<Workload> WORKLOADS = List.of(new Workload("1 thread", 1, ROWS), MANY_THREADS,
-			new Workload("16 threads on one row", THREADS, 1));
-
-	private static final String FENCED = Report.LIBRARY + " with the fencing table";
-
-	private static final String UNFENCED = Report.LIBRARY + " without the fencing table";
+	/** A large batch outlasts its slice many times over. */
+	private static final int MAX_ROUNDS_OF_LARGE_BATCH = 3;
 
 	private static final String REDISSON = "Redisson `RLock`";
 
@@ -59,93 +51,132 @@ final class LockedTransactions implements AutoCloseable {
 
 	private final HikariDataSource pool = new HikariDataSource();
 
-	private final List<ConfigurableApplicationContext> applications = new ArrayList<>();
+	private final Database database;
 
-	private final AtomicLong deposits = new AtomicLong();
+	private final String product;
 
-	static List<Comparison<?>> run(int rounds) throws Exception {
+	private final ConfigurableApplicationContext ours;
+
+	private final ConfigurableApplicationContext theirs;
+
+	/** The first ID of each range of accounts that no request is using. */
+	private final Queue<Integer> ranges = new ConcurrentLinkedQueue<>();
+
+	private final Map<Cell, List<Cost>> costs = new HashMap<>();
+
+	private long deposits;
+
+	private LockedTransactions(Database database) throws MetaDataAccessException {
+		this.database = database;
+		this.pool.setJdbcUrl(database.url());
+		this.pool.setMaximumPoolSize(MANY.count());
+		this.product = JdbcUtils.extractDatabaseMetaData(this.pool, DatabaseMetaData::getDatabaseProductName);
+		JdbcTemplate jdbc = new JdbcTemplate(this.pool);
+		jdbc.execute("CREATE TABLE account (id INT PRIMARY KEY, balance INT NOT NULL)");
+		jdbc.execute("CREATE TABLE card (account INT, cards INT, PRIMARY KEY (account, cards))");
+		jdbc.execute("INSERT INTO account VALUES " + IntStream.range(0, MANY.count() * Form.ROWS)
+			.mapToObj((id) -> "(" + id + ", 0)")
+			.collect(Collectors.joining(",")));
+		IntStream.range(0, 3).forEach((card) -> jdbc.update("INSERT INTO card SELECT id, ? FROM account", card));
+		IntStream.range(0, MANY.count()).forEach((range) -> this.ranges.add(range * Form.ROWS));
+		this.ours = BankApplication.withLibrary(this.pool, this.nodes);
+		this.theirs = BankApplication.withPeer(this.pool, this.redisson);
+	}
+
+	static void run(Report report, int rounds) throws Exception {
+		List<Form> forms = Comparison.select(Form.ALL, Form::heading);
 		try (Database mysql = Database.mysql();
 				Database postgresql = Database.postgresql();
-				LockedTransactions onPostgresql = new LockedTransactions();
-				LockedTransactions onMysql = new LockedTransactions()) {
-			List<Comparison<Workload>> comparisons = List.of(onPostgresql.prepare(postgresql), onMysql.prepare(mysql));
-			// The databases share this JVM, so each provides half of the warm-up.
-			// Both libraries get two turns. Redisson's turns also warm up the code of the
-			// row lock.
-			for (Comparison<Workload> comparison : comparisons) {
-				comparison.warmUp(List.of(FENCED, REDISSON, UNFENCED, REDISSON), MANY_THREADS,
-						Comparison.WARM_UP.dividedBy(2));
+				LockedTransactions onPostgresql = new LockedTransactions(postgresql);
+				LockedTransactions onMysql = new LockedTransactions(mysql)) {
+			onPostgresql.warmUp(forms);
+			onMysql.warmUp(forms);
+			List<List<String>> rows = new ArrayList<>();
+			rows.add(List.of("Form", "Database", "Round trips", ONE.toString(), "CPU, ms", MANY.toString(), "CPU, ms"));
+			for (Form form : forms) {
+				rows.add(onPostgresql.measure(form, rounds, report));
+				rows.add(onMysql.measure(form, rounds, report));
 			}
-			for (Comparison<Workload> comparison : comparisons) {
-				comparison.measure(WORKLOADS, rounds);
-			}
-			return List.copyOf(comparisons);
+			report.add("Forms of a locked request (" + REDISSON + " = 1.00)", rows);
 		}
 	}
 
-	private Comparison<Workload> prepare(Database database) throws MetaDataAccessException {
-		this.pool.setJdbcUrl(database.url());
-		this.pool.setMaximumPoolSize(THREADS);
-		JdbcTemplate jdbc = new JdbcTemplate(this.pool);
-		jdbc.execute("CREATE TABLE account (id INT PRIMARY KEY, balance INT NOT NULL)");
-		jdbc.execute("INSERT INTO account VALUES "
-				+ IntStream.range(0, ROWS).mapToObj((id) -> "(" + id + ", 0)").collect(Collectors.joining(",")));
-		Accounts fenced = start(withLibrary());
-		Accounts unfenced = start(withLibrary().properties("redlock.fencing.jdbc.enabled=false"));
-		Accounts plain = start(new SpringApplicationBuilder());
-		fenced.depositLocked(0);
-		this.deposits.incrementAndGet();
-		Assert.state(query("SELECT COUNT(*) FROM redlock_fence") == 1, "The fencing table is not used");
+	/** Give each account its row in the fencing table, and then run the short forms. */
+	private void warmUp(List<Form> forms) throws Exception {
+		compare(Form.batch(Form.ROWS)).warmUp(List.of(Report.LIBRARY, REDISSON), MANY, Duration.ZERO);
+		Assert.state(query("SELECT COUNT(*) FROM redlock_fence") == query("SELECT COUNT(*) FROM account"),
+				"The fencing table is not used");
+		for (Form form : forms) {
+			if (form.deposits() < Form.ROWS) {
+				compare(form).warmUp(List.of(Report.LIBRARY, REDISSON), MANY,
+						Comparison.WARM_UP.dividedBy(forms.size()));
+			}
+		}
+		this.costs.clear();
+	}
 
-		Comparison<Workload> comparison = new Comparison<>(
-				"Locked transaction on "
-						+ JdbcUtils.extractDatabaseMetaData(this.pool,
-								(DatabaseMetaData server) -> server.getDatabaseProductName() + " "
-										+ server.getDatabaseMajorVersion() + "." + server.getDatabaseMinorVersion()),
-				REDISSON);
-		add(comparison, FENCED, fenced::depositLocked);
-		add(comparison, UNFENCED, unfenced::depositLocked);
-		add(comparison, REDISSON, (id) -> {
-			Object lock = Objects.requireNonNull(this.redisson.lock("redisson:" + id));
-			try {
-				plain.deposit(id, "");
-			}
-			finally {
-				this.redisson.unlock(lock);
-			}
-		});
-		add(comparison, "`SELECT ... FOR UPDATE`", (id) -> plain.deposit(id, " FOR UPDATE"));
+	private Comparison<Threads> compare(Form form) {
+		Comparison<Threads> comparison = new Comparison<>("Locked transaction on " + this.product, REDISSON);
+		Bank ours = this.ours.getBean(Bank.class);
+		Bank theirs = this.theirs.getBean(Bank.class);
+		add(comparison, form, Report.LIBRARY, (first) -> form.request().accept(ours, first));
+		add(comparison, form, REDISSON, (first) -> form.request().accept(theirs, first));
+		if (form.equals(Form.JDBC)) {
+			add(comparison, form, "`SELECT ... FOR UPDATE`", (first) -> theirs.depositWithRowLock(Form.any(first)));
+		}
 		return comparison;
 	}
 
-	private static SpringApplicationBuilder withLibrary() {
-		return new SpringApplicationBuilder(StartupTime.Application.class).properties("redlock.wait-time=30s");
-	}
-
-	private Accounts start(SpringApplicationBuilder builder) {
-		ConfigurableApplicationContext application = builder.sources(Transactions.class)
-			.web(WebApplicationType.NONE)
-			.bannerMode(Banner.Mode.OFF)
-			.initializers((GenericApplicationContext context) -> {
-				context.registerBean(JdbcTemplate.class, () -> new JdbcTemplate(this.pool));
-				context.registerBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(this.pool));
-			})
-			.run(this.nodes.properties().toArray(String[]::new));
-		this.applications.add(application);
-		return application.getBean(Accounts.class);
-	}
-
-	private void add(Comparison<Workload> comparison, String name, Call call) {
-		comparison.add(name, (Workload workload, Duration duration) -> {
+	private void add(Comparison<Threads> comparison, Form form, String name, IntConsumer request) {
+		comparison.add(name, (Threads threads, Duration duration) -> {
+			AtomicLong requests = new AtomicLong();
+			long roundTrips = this.database.roundTrips();
+			ClientCpu cpu = new ClientCpu();
 			double rate = Comparison.repeat(() -> {
-				call.deposit(ThreadLocalRandom.current().nextInt(workload.rows()));
-				this.deposits.incrementAndGet();
-			}, workload.threads(), duration);
-			long lost = this.deposits.get() - query("SELECT SUM(balance) FROM account");
-			Assert.state(lost == 0,
-					() -> "%s, %s: %s lost %d updates".formatted(comparison.title(), workload, name, lost));
+				int first = this.ranges.remove();
+				request.accept(first);
+				this.ranges.add(first);
+				requests.incrementAndGet();
+			}, threads.count(), duration);
+			this.costs.computeIfAbsent(new Cell(form, name, threads), (cell) -> new ArrayList<>())
+				.add(new Cost((this.database.roundTrips() - roundTrips) / requests.doubleValue(),
+						cpu.elapsedNanos() / 1e6 / requests.get()));
+			this.deposits += requests.get() * form.deposits();
+			long lost = this.deposits - query("SELECT SUM(balance) FROM account");
+			Assert.state(lost == 0, () -> "%s on %s, %s: %s lost %d updates".formatted(form.heading(), this.product,
+					threads, name, lost));
 			return rate;
 		});
+	}
+
+	/** Measure a form, and return its row of the table. */
+	private List<String> measure(Form form, int rounds, Report report) throws Exception {
+		Comparison<Threads> comparison = compare(form);
+		if (form.deposits() < Form.ROWS) {
+			comparison.measure(List.of(ONE, MANY), rounds);
+		}
+		else {
+			comparison.measureWarm(List.of(ONE, MANY), Math.min(rounds, MAX_ROUNDS_OF_LARGE_BATCH), Duration.ZERO);
+		}
+		if (form.equals(Form.JDBC)) {
+			report.addWithChart(comparison);
+		}
+		List<String> row = new ArrayList<>(
+				List.of(form.heading(), this.product, both(form, ONE, Cost::roundTrips, "%,.0f")));
+		for (Threads threads : List.of(ONE, MANY)) {
+			row.add(Report.spread(comparison.ratios(threads.toString(), Report.LIBRARY)));
+			row.add(both(form, threads, Cost::cpuMillis, (form.deposits() > 1) ? "%.0f" : "%.2f"));
+		}
+		return row;
+	}
+
+	/** Format the median costs of this library and of Redisson. */
+	private String both(Form form, Threads threads, ToDoubleFunction<Cost> part, String format) {
+		return Stream.of(Report.LIBRARY, REDISSON)
+			.map((name) -> Objects.requireNonNull(this.costs.get(new Cell(form, name, threads))))
+			.map((all) -> String.format(Locale.ROOT, format,
+					Report.median(all.stream().map(part::applyAsDouble).toList())))
+			.collect(Collectors.joining(" / "));
 	}
 
 	private long query(String sql) {
@@ -154,54 +185,18 @@ final class LockedTransactions implements AutoCloseable {
 
 	@Override
 	public void close() {
-		this.applications.forEach(ConfigurableApplicationContext::close);
+		this.ours.close();
+		this.theirs.close();
 		this.pool.close();
 		this.redisson.close();
 		this.nodes.close();
 	}
 
-	private record Workload(String heading, int threads, int rows) {
-
-		@Override
-		public String toString() {
-			return this.heading;
-		}
-
+	private record Cell(Form form, String implementation, Threads threads) {
 	}
 
-	@FunctionalInterface
-	private interface Call {
-
-		void deposit(int id) throws Exception;
-
-	}
-
-	@EnableTransactionManagement
-	@Import(Accounts.class)
-	static class Transactions {
-
-	}
-
-	@Transactional
-	static class Accounts {
-
-		private final JdbcTemplate jdbc;
-
-		Accounts(JdbcTemplate jdbc) {
-			this.jdbc = jdbc;
-		}
-
-		@DistributedLock(key = "'account:' + #id")
-		public void depositLocked(int id) {
-			deposit(id, "");
-		}
-
-		public void deposit(int id, String lockingClause) {
-			Integer balance = this.jdbc.queryForObject("SELECT balance + 1 FROM account WHERE id = ?" + lockingClause,
-					Integer.class, id);
-			this.jdbc.update("UPDATE account SET balance = ? WHERE id = ?", balance, id);
-		}
-
+	/** What one request has cost on average during a slice. */
+	private record Cost(double roundTrips, double cpuMillis) {
 	}
 
 }

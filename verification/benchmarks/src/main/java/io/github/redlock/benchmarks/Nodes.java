@@ -42,7 +42,7 @@ final class Nodes implements AutoCloseable {
 
 	private static final int SLOTS = 16_384;
 
-	private static final String FSYNC = System.getProperty("benchmarks.fsync", "always");
+	private static final String FSYNC = System.getProperty("benchmarks.fsync", "off");
 	static final String CONDITIONS = DELAY_MICROS + " us added to each round trip, appendfsync " + FSYNC;
 
 	private final List<DelayProxy> proxies = new ArrayList<>();

@@ -138,7 +138,7 @@ final class Report {
 		return String.format(Locale.ROOT, "%,.0f/s", median(rates));
 	}
 
-	private static double median(List<Double> values) {
+	static double median(List<Double> values) {
 		return Samples.of(values).quantile(0.5);
 	}
 

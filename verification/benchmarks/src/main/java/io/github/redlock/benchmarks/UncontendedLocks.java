@@ -80,13 +80,4 @@ final class UncontendedLocks implements AutoCloseable {
 		this.servers.forEach(Nodes::close);
 	}
 
-	private record Threads(int count) {
-
-		@Override
-		public String toString() {
-			return this.count + ((this.count == 1) ? " thread" : " threads");
-		}
-
-	}
-
 }
