@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
 
+import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.io.ClassPathResource;
@@ -76,8 +77,12 @@ final class FencingStatements {
 	 */
 	final String storeUnlessStale;
 
-	/** Locks the row of a key on MySQL without changing it. */
-	final String lock;
+	/**
+	 * The upsert for MySQL and PostgreSQL that stores a token only if the row is new or
+	 * has an expected state. Any other row is locked, but not changed.
+	 * @see #conditionalArguments
+	 */
+	final String storeIfUnchanged;
 
 	/**
 	 * Identifies the table behind a connection. With a routing data source, two
@@ -104,12 +109,12 @@ final class FencingStatements {
 		this.name = name;
 		this.table = table;
 		this.qualified = table.contains(".");
-		this.selectForUpdate = select(table) + " FOR UPDATE";
+		this.selectForUpdate = "SELECT token, version FROM " + table + " WHERE resource_key = ? FOR UPDATE";
 		this.upsert = upsert(dialect).formatted(table);
 		this.storeUnlessStale = "INSERT INTO " + table + COLUMNS + " VALUES (?, ?, ?) ON DUPLICATE KEY UPDATE"
 				+ " version = CASE WHEN token > ? THEN token * " + Long.MAX_VALUE + " ELSE ? END,"
 				+ " token = GREATEST(token, ?)";
-		this.lock = "INSERT INTO " + table + COLUMNS + " VALUES (?, 0, 0) ON DUPLICATE KEY UPDATE version = version";
+		this.storeIfUnchanged = storeIfUnchanged(dialect).formatted(table);
 		this.location = location(dialect, table, this.qualified);
 		this.check = "UPDATE " + table + " SET token = token, version = version WHERE resource_key = ''";
 		this.delete = "DELETE FROM " + table + " WHERE resource_key = ?";
@@ -119,14 +124,27 @@ final class FencingStatements {
 						: " WHERE token < ? LIMIT " + KEYS_PER_SCAN);
 	}
 
-	private static String select(String table) {
-		return "SELECT token, version FROM " + table + " WHERE resource_key = ?";
-	}
-
 	/** Return a query for the key, token and version of some rows, which locks none. */
 	String select(int keys) {
-		return "SELECT resource_key, token, version FROM " + this.table + " WHERE resource_key IN (" + parameters(keys)
-				+ ")";
+		return select(this.table, keys);
+	}
+
+	private static String select(String table, int keys) {
+		return "SELECT resource_key, token, version FROM " + table + " WHERE resource_key "
+				+ ((keys == 1) ? "= ?" : "IN (" + parameters(keys) + ")");
+	}
+
+	/**
+	 * Like {@link #select(int)}, but lock the rows. For a list of keys, MySQL may scan a
+	 * small table, and would then lock all its rows and gaps.
+	 * @param schema the schema of the unqualified table, or {@code null} for the current
+	 * one
+	 */
+	String selectForUpdate(@Nullable String schema, int keys) {
+		String table = (schema != null) ? this.name.in(this.dialect.quote(schema)) : this.table;
+		return (this.dialect == FencingDialect.MYSQL && keys > 1)
+				? String.join(" UNION ALL ", Collections.nCopies(keys, "(" + select(table, 1) + " FOR UPDATE)"))
+				: select(table, keys) + " FOR UPDATE";
 	}
 
 	/**
@@ -161,6 +179,20 @@ final class FencingStatements {
 					WHEN MATCHED THEN UPDATE SET token = GREATEST(f.token, ?), version = f.version + 1
 					WHEN NOT MATCHED THEN INSERT (resource_key, token, version) VALUES (n.resource_key, n.token, 1)""";
 		};
+	}
+
+	/**
+	 * In MySQL's second assignment, the version is already the new one, unless MariaDB
+	 * has the mode SIMULTANEOUS_ASSIGNMENT. The condition holds in either case.
+	 */
+	private static String storeIfUnchanged(FencingDialect dialect) {
+		return (dialect == FencingDialect.MYSQL) ? """
+				INSERT INTO %s (resource_key, token, version) VALUES (?, ?, ?) ON DUPLICATE KEY UPDATE
+				version = CASE WHEN token = ? AND version = ? THEN ? ELSE version END,
+				token = CASE WHEN token = ? AND version IN (?, ?) THEN ? ELSE token END""" : """
+				INSERT INTO %s AS f (resource_key, token, version) VALUES (?, ?, 1)
+				ON CONFLICT (resource_key) DO UPDATE SET token = EXCLUDED.token, version = f.version + 1
+				WHERE f.token = ? AND f.version = ? RETURNING token, version""";
 	}
 
 	/**
@@ -212,9 +244,10 @@ final class FencingStatements {
 		return new Object[] { key, token, version, token, version, token };
 	}
 
-	/** Return {@link #selectForUpdate} for the unqualified table of the given schema. */
-	String selectForUpdateIn(String schema) {
-		return select(this.name.in(this.dialect.quote(schema))) + " FOR UPDATE";
+	/** Return the arguments of {@link #storeIfUnchanged} on MySQL. */
+	static Object[] conditionalArguments(String key, Row expected, Row next) {
+		return new Object[] { key, next.token(), next.version(), expected.token(), expected.version(), next.version(),
+				expected.token(), expected.version(), next.version(), next.token() };
 	}
 
 	/**

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 
 import io.github.redlock.internal.transaction.fencing.FencingObstacle.Kind;
+import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,14 +33,6 @@ final class FencingTableCheck {
 	private static final Set<Integer> MYSQL_BLOCKED = Set.of(1205, 1213);
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
-	/**
-	 * The update count with which MySQL reports that an upsert has changed an existing
-	 * row.
-	 * @see <a href="https://dev.mysql.com/doc/refman/8.4/en/insert-on-duplicate.html">The
-	 * MySQL reference</a>
-	 */
-	private static final int ROW_CHANGED = 2;
 
 	/** The highest number that is stored without being a real token. */
 	static final long TOKEN = 2;
@@ -81,17 +74,18 @@ final class FencingTableCheck {
 	}
 
 	/**
-	 * Check that locking a row leaves it unchanged, as {@link FencingTable#lockUnchanged}
-	 * requires. A trigger that sets a timestamp on each update changes the row. The
-	 * transaction would then read its own write instead of its snapshot, and miss that
-	 * the snapshot is stale.
+	 * Check that locking a row leaves it unchanged, as
+	 * {@link FencingTable#storeIfUnchanged} requires. A trigger that sets a timestamp on
+	 * each update changes the row. The transaction would then read its own write instead
+	 * of its snapshot, and miss that the snapshot is stale.
 	 */
 	private void checkOnMySql() throws SQLException {
 		try {
 			update(this.sql.storeUnlessStale, FencingStatements.storeArguments(this.key, TOKEN, VERSION));
 			// A changed row normally counts as 2. MariaDB's system versioning also counts
 			// the history row that it adds, so a higher count also means a change.
-			if (update(this.sql.lock, this.key) >= ROW_CHANGED) {
+			if (update(this.sql.storeIfUnchanged, FencingStatements.conditionalArguments(this.key, Row.MISSING,
+					new Row(TOKEN, VERSION))) >= FencingTable.ROW_CHANGED) {
 				throw defect("changes rows by itself, which can hide a stale snapshot",
 						" It must have neither a BEFORE UPDATE trigger nor system versioning.");
 			}

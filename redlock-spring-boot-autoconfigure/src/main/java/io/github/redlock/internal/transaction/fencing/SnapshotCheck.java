@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
+import io.github.redlock.internal.transaction.fencing.FencingTable.Locked;
 import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
 import org.jspecify.annotations.Nullable;
 
@@ -31,34 +32,47 @@ final class SnapshotCheck {
 
 	private final @Nullable SnapshotSavepoint savepoint;
 
+	private Snapshot snapshot;
+
 	/**
 	 * Begin a check, before the rows are locked. A rollback after that could turn the
 	 * lock on a new row into a lock on its gap, or unlock a row, so that workers that
 	 * share a lock would have to wait for it twice.
-	 * @param discardable {@code false} if the transaction is known to have used a table.
-	 * The query then waits until the rows are locked, so that its snapshot has whatever
-	 * the previous holder commits until then
 	 */
-	SnapshotCheck(FencingTable table, Collection<String> keys, boolean discardable) {
+	SnapshotCheck(FencingTable table, Collection<String> keys, Snapshot snapshot) {
 		this.table = table;
-		this.savepoint = discardable ? table.savepoint() : null;
-		this.seen = (this.savepoint != null) ? this.savepoint.discardAfter(() -> table.readInSnapshot(keys)) : Map.of();
+		this.snapshot = snapshot;
+		this.savepoint = (snapshot == Snapshot.DISCARDABLE) ? table.savepoint() : null;
+		if (this.savepoint != null) {
+			this.seen = this.savepoint.discardAfter(() -> table.readInSnapshot(keys));
+		}
+		else {
+			this.seen = (snapshot == Snapshot.TAKEN) ? table.readInSnapshot(keys) : Map.of();
+		}
+	}
+
+	/** Return the state in which a row is certain not to be outdated. */
+	Row expected(String key) {
+		return this.seen.getOrDefault(key, Row.MISSING);
 	}
 
 	/**
 	 * Return the keys whose rows are outdated in the snapshot.
 	 * @param locked the current rows. They are removed if this method unlocks them
 	 */
-	Set<String> findOutdated(Map<String, Row> locked) {
+	Set<String> findOutdated(Map<String, Locked> locked) {
 		Set<String> keys = new HashSet<>(locked.keySet());
 		// Nobody has committed under the lock of a new row within the retention time.
-		keys.removeIf((key) -> Row.MISSING.equals(locked.get(key)) || isEqual(this.seen, locked, key));
+		keys.removeIf((key) -> had(locked, key, Row.MISSING) || had(locked, key, expected(key)));
 		if (keys.isEmpty()) {
 			return keys;
 		}
-		Map<String, Row> snapshot = this.table.readInSnapshot(keys);
-		keys.removeIf((key) -> isEqual(snapshot, locked, key));
-		if (keys.isEmpty() && this.savepoint != null) {
+		Map<String, Row> rows = this.table.readInSnapshot(keys);
+		keys.removeIf((key) -> had(locked, key, rows.get(key)));
+		if (this.savepoint == null) {
+			this.snapshot = Snapshot.TAKEN;
+		}
+		else if (keys.isEmpty()) {
 			// The two queries disagree, so the first snapshot was discarded, and the
 			// previous holder has committed since. Discard the second one too.
 			this.savepoint.rollBack();
@@ -67,8 +81,31 @@ final class SnapshotCheck {
 		return keys;
 	}
 
-	private static boolean isEqual(Map<String, Row> first, Map<String, Row> second, String key) {
-		return Objects.equals(first.get(key), second.get(key));
+	private static boolean had(Map<String, Locked> locked, String key, @Nullable Row state) {
+		return Objects.requireNonNull(locked.get(key)).before().equals(state);
+	}
+
+	/** Return whether the transaction is now known to have its snapshot. */
+	boolean isSnapshotTaken() {
+		return this.snapshot == Snapshot.TAKEN;
+	}
+
+	/** What is known about the snapshot of a transaction. */
+	enum Snapshot {
+
+		/** The transaction may not have used any table yet. */
+		DISCARDABLE,
+
+		/**
+		 * The transaction has used a table, so the snapshot of a query would stay. The
+		 * query waits until the rows are locked, so that its snapshot has whatever the
+		 * previous holder commits until then. A new row needs no query.
+		 */
+		PERMANENT,
+
+		/** An earlier check has read from the snapshot, so a query changes nothing. */
+		TAKEN
+
 	}
 
 }

@@ -108,7 +108,9 @@ class MySqlRepliesTests {
 	void refusesCommitOfStaleTokenIfServerIgnoresOverflow() throws SQLException {
 		DefaultLockHandle lock = (DefaultLockHandle) new FakeCluster(1).client().acquire("a");
 		FencingTable table = open();
-		givenRow(lock.fencingToken() + 1);
+		ResultSet rows = givenRow(lock.fencingToken());
+		given(rows.getString(1)).willReturn(FencedLocks.keys(lock).get(0));
+		given(rows.getLong(2)).willReturn(lock.fencingToken() + 1);
 		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource)).executeWithoutResult((status) -> {
 			TransactionFence fence = new TransactionFence(
 					new ManagedDatabase(this.dataSource, true, () -> table, () -> null), null);
@@ -122,11 +124,12 @@ class MySqlRepliesTests {
 		});
 	}
 
-	private void givenRow(Long token) throws SQLException {
+	private ResultSet givenRow(Long token) throws SQLException {
 		ResultSet rows = mock();
 		given(rows.next()).willReturn(token != null, false);
 		given(rows.getLong(1)).willReturn((token != null) ? token : 0);
 		given(this.statement.executeQuery()).willReturn(rows);
+		return rows;
 	}
 
 	@ParameterizedTest

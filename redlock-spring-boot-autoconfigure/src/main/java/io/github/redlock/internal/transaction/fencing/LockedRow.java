@@ -1,0 +1,73 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.fencing;
+
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.OptimisticLockingFailureException;
+
+/**
+ * A row of the {@link FencingTable} that a transaction has locked.
+ *
+ * @param token the token of the transaction's lock
+ * @param state the state in which the transaction has left the row
+ * @param reconnected tests whether a reconnection has ended the transaction
+ */
+record LockedRow(Place place, String key, long token, Row state, BooleanSupplier reconnected) {
+
+	/**
+	 * Fail if the transaction that locked one of the rows has ended.
+	 * @param read whether to read the rows again, which locks those that are unchanged
+	 */
+	static void verify(Collection<LockedRow> rows, boolean read) {
+		Map<Place, List<LockedRow>> byPlace = new HashMap<>();
+		for (LockedRow row : rows) {
+			if (row.reconnected.getAsBoolean()) {
+				throw endedTooEarly();
+			}
+			if (read) {
+				byPlace.computeIfAbsent(row.place, (place) -> new ArrayList<>()).add(row);
+			}
+		}
+		byPlace.forEach((place, expected) -> {
+			Map<String, Row> current = place.table.lockAgain(place.connection, place.schema,
+					expected.stream().map(LockedRow::key).toList());
+			if (!expected.stream().allMatch((row) -> row.state.equals(current.get(row.key)))) {
+				throw endedTooEarly();
+			}
+		});
+	}
+
+	private static RuntimeException endedTooEarly() {
+		return new OptimisticLockingFailureException("The transaction that had stored the fencing token"
+				+ " has ended too early, for example after a deadlock, a timeout, a reconnection or an implicit"
+				+ " commit. The remaining work was rolled back. A rollback that bypasses Spring has the same effect:"
+				+ " lock or call fenceTransaction() before you set your own savepoint or, without JPA,"
+				+ " use NESTED propagation. On MySQL and MariaDB, also select the database before the"
+				+ " transaction begins, because a change hides the token. Do not catch a deadlock or a timeout inside"
+				+ " the transaction, and avoid DDL statements, which can commit it implicitly"
+				+ " (see Fencing reference in the reference documentation)");
+	}
+
+	/**
+	 * Where a row can be read again.
+	 *
+	 * @param connection the connection of the transaction
+	 * @param schema the schema of the table, or {@code null} for the current one
+	 */
+	record Place(FencingTable table, Connection connection, @Nullable String schema) {
+	}
+
+}
