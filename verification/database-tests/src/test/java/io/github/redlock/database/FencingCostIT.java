@@ -5,52 +5,78 @@
 
 package io.github.redlock.database;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
-import java.util.regex.Pattern;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
-import io.github.redlock.CurrentLock;
+import com.zaxxer.hikari.HikariDataSource;
 import io.github.redlock.LockHandle;
+import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.support.DatabaseServer;
+import jakarta.persistence.CollectionTable;
+import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Entity;
+import jakarta.persistence.FetchType;
+import jakarta.persistence.Id;
+import jakarta.persistence.JoinColumn;
+import jakarta.persistence.ManyToOne;
+import jakarta.persistence.OneToMany;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Counts the statements of each form of fencing that the performance page lists. */
-@Tag("long")
+/**
+ * Pins what a lock adds to each form of request, compared with the same request without
+ * the lock. A statement is any call of the driver that can need a round trip. The columns
+ * are for H2, PostgreSQL and MySQL.
+ */
 class FencingCostIT {
 
-	private static final Pattern ROW = Pattern.compile("^\\| (.+) \\| (\\d+) \\| (\\d+) \\|$", Pattern.MULTILINE);
+	abstract static class Contract extends AbstractItemContract {
 
-	abstract static class Contract extends AbstractFencingContract {
+		private static final int CARTS = 1000;
 
-		private final List<String> statements = new CopyOnWriteArrayList<>();
+		private final HikariDataSource pool = new HikariDataSource();
 
-		/** Return the number of the table's column for this database. */
-		abstract int column();
+		/** Only those of the test's thread, because the cleanup has its own. */
+		private final ThreadLocal<List<String>> statements = ThreadLocal.withInitial(ArrayList::new);
+
+		private boolean locks;
+
+		abstract int select(int h2, int postgresql, int mysql);
 
 		@Override
 		SpringApplicationBuilder application() {
-			return super.application().initializers((context) -> ((GenericApplicationContext) context)
-				.registerBean(DataSource.class, () -> (DataSource) observe(this.admin.getDataSource(), "")));
+			this.pool.setJdbcUrl(this.database.url());
+			this.pool.setUsername(DatabaseServer.USER);
+			return super.application().sources(Shop.class).initializers((GenericApplicationContext context) -> {
+				context.registerBean(DataSource.class, () -> (DataSource) observe(this.pool, ""));
+				context.registerBean("carts", PersistenceManagedTypes.class,
+						() -> PersistenceManagedTypes.of(Cart.class.getName(), Line.class.getName()),
+						(bean) -> bean.setPrimary(true));
+			});
 		}
 
 		/** Wrap a JDBC object, and each connection and statement that it returns. */
@@ -61,81 +87,264 @@ class FencingCostIT {
 						.toArray(Class<?>[]::new));
 			proxy.setTarget(target);
 			proxy.addAdvice((MethodInterceptor) (call) -> {
+				String name = call.getMethod().getName();
 				String text = (call.getArguments().length > 0 && call.getArguments()[0] instanceof String first) ? first
 						: sql;
-				if (call.getMethod().getName().matches("execute.*|setSavepoint|rollback")) {
-					this.statements.add(text);
+				if (name.matches("execute.*|setSavepoint|rollback|commit|setAutoCommit")) {
+					this.statements.get().add(name + " " + text);
 				}
 				Object result = call.proceed();
-				return (call.getMethod().getName().matches("getConnection|createStatement|prepareStatement"))
-						? observe(result, text) : result;
+				return name.matches("getConnection|createStatement|prepareStatement") ? observe(result, text) : result;
 			});
 			return proxy.getProxy();
 		}
 
-		Stream<Arguments> documentedForms() throws IOException {
-			String page = Files.readString(Path.of("../../docs/design/performance.md"));
-			return ROW.matcher(page.substring(page.indexOf("| Form | PostgreSQL | MySQL |")).split("\\R\\R")[0])
-				.results()
-				.map((row) -> Arguments.of(row.group(1), Integer.parseInt(row.group(column()))));
+		@BeforeAll
+		void createCarts() {
+			this.admin.batchUpdate("CREATE TABLE costed_cart (id INT PRIMARY KEY, total INT)",
+					"CREATE TABLE costed_line (id INT PRIMARY KEY, cart INT)",
+					"CREATE TABLE costed_tag (cart INT, tags INT)",
+					"INSERT INTO costed_cart VALUES "
+							+ String.join(",", IntStream.range(0, CARTS).mapToObj("(%d, 0)"::formatted).toList()),
+					"INSERT INTO costed_line SELECT id, id FROM costed_cart",
+					"INSERT INTO costed_tag SELECT id, 1 FROM costed_cart");
 		}
 
-		@ParameterizedTest
-		@MethodSource("documentedForms")
-		void sendsDocumentedNumberOfStatements(String form, int expected) {
-			stock().locked(stock()::read);
-			this.statements.clear();
-			run(form, () -> this.statements.add("work"));
-			assertThat(this.statements).containsOnlyOnce("work").hasSize(expected + 1);
+		@AfterAll
+		void closePool() {
+			this.pool.close();
 		}
 
-		private void run(String form, Runnable work) {
+		@ParameterizedTest(name = "{0}")
+		@CsvSource(textBlock = """
+				both annotations,           3, 1, 2
+				REQUIRES_NEW,               3, 1, 2
+				facade,                     3, 1, 2
+				callback,                   3, 1, 2
+				Lock,                       3, 1, 2
+				find and save,              6, 2, 3
+				lock inside a transaction,  3, 1, 5
+				fenceTransaction(),         3, 1, 5
+				""")
+		void singleLock(String form, int h2, int postgresql, int mysql) {
+			assertAdds(select(h2, postgresql, mysql), () -> run(form));
+		}
+
+		private void run(String form) {
+			Runnable transaction = () -> stock().transaction(() -> buy(0));
 			switch (form) {
-				case "`@DistributedLock` with `@Transactional`" -> stock().locked(work);
-				case "`@DistributedLock` with `REQUIRES_NEW`" ->
-					stock().transaction(() -> stock().lockedInNewTransaction(work));
-				case "A callback around a transaction" -> this.redlock.run("item", (lock) -> stock().transaction(work));
-				case "A `Lock` around a transaction" -> {
-					Lock lock = this.redlock.getLock("item");
+				case "both annotations" -> lockedPurchase(0);
+				case "REQUIRES_NEW" -> stock()
+					.transaction(() -> withOrWithout(Shop::lockedNewTransaction, Stock::newTransaction, () -> buy(0)));
+				case "facade" -> facade(transaction);
+				case "callback" -> withOrWithout((shop, work) -> this.redlock.run("0", (lock) -> work.run()),
+						(stock, work) -> work.run(), transaction);
+				case "Lock" -> withOrWithout((shop, work) -> {
+					Lock lock = this.redlock.getLock("0");
 					lock.lock();
-					stock().transaction(work);
-					lock.unlock();
-				}
-				case "A read-only transaction, and then a read-write one" -> stock().lockedWithoutTransaction(() -> {
-					stock().readOnly(work);
-					stock().transaction(CurrentLock::get);
+					try {
+						work.run();
+					}
+					finally {
+						lock.unlock();
+					}
+				}, (stock, work) -> work.run(), transaction);
+				case "find and save" -> facade(() -> {
+					List<Cart> found = new ArrayList<>();
+					readOnly(() -> found.add(entities().find(Cart.class, 0)));
+					found.get(0).total++;
+					stock().transaction(() -> entities().merge(found.get(0)));
 				});
-				case "A lock inside a transaction" -> stock().transaction(() -> stock().locked(work));
-				case "`fenceTransaction()`" -> {
-					try (LockHandle lock = this.redlock.acquire("item")) {
+				case "lock inside a transaction" -> stock().transaction(() -> lockedPurchase(0));
+				case "fenceTransaction()" -> withOrWithout((shop, work) -> {
+					try (LockHandle lock = this.redlock.acquire("0")) {
 						stock().transaction(() -> {
 							lock.fenceTransaction();
 							work.run();
 						});
 					}
-				}
-				default -> throw new IllegalArgumentException("Add the form to this test: " + form);
+				}, Stock::transaction, () -> buy(0));
+				default -> throw new IllegalArgumentException(form);
 			}
 		}
 
+		/** Each type of entity and each collection role adds one query. */
+		@ParameterizedTest(name = "{0} entities, collections: {1}")
+		@CsvSource(textBlock = """
+				1,   false,  9, 5, 6
+				20,  false,  9, 5, 6
+				200, false,  9, 5, 6
+				1,   true,   12, 8, 9
+				20,  true,   12, 8, 9
+				200, true,   12, 8, 9
+				""")
+		void openInView(int count, boolean collections, int h2, int postgresql, int mysql) {
+			assertAdds(select(h2, postgresql, mysql), () -> inView(() -> {
+				readOnly(() -> entities()
+					.createQuery("FROM costed_cart c " + (collections ? "JOIN FETCH c.lines JOIN FETCH c.tags " : "")
+							+ "WHERE c.id < " + count, Cart.class)
+					.getResultList());
+				lockedPurchase(0);
+			}));
+		}
+
+		@ParameterizedTest(name = "in one transaction: {0}")
+		@CsvSource(textBlock = """
+				true,  202, 101, 206
+				false, 300, 100, 200
+				""")
+		void batchOf100(boolean together, int h2, int postgresql, int mysql) {
+			assertAdds(select(h2, postgresql, mysql), () -> batch(100, together));
+		}
+
+		@Tag("long")
+		@ParameterizedTest(name = "in one transaction: {0}")
+		@CsvSource(textBlock = """
+				true,  2011, 1001, 2015
+				false, 3000, 1000, 2000
+				""")
+		void batchOf1000(boolean together, int h2, int postgresql, int mysql) {
+			assertAdds(select(h2, postgresql, mysql), () -> batch(CARTS, together));
+		}
+
+		@ParameterizedTest(name = "{0} new resources")
+		@CsvSource(textBlock = """
+				1,   3,   1,   6
+				100, 202, 101, 205
+				""")
+		void newResourcesInsideTransaction(int count, int h2, int postgresql, int mysql) {
+			assertAdds(select(h2, postgresql, mysql), () -> {
+				this.admin.execute("DELETE FROM redlock_fence");
+				batch(count, true);
+			});
+		}
+
+		private void batch(int count, boolean together) {
+			Runnable all = () -> IntStream.range(0, count).forEach(this::lockedPurchase);
+			if (together) {
+				stock().transaction(all);
+			}
+			else {
+				all.run();
+			}
+		}
+
+		private void lockedPurchase(int id) {
+			withOrWithout((shop, work) -> shop.lockedTransaction(id, work), Stock::transaction, () -> buy(id));
+		}
+
+		private void facade(Runnable body) {
+			withOrWithout(Shop::locked, (stock, work) -> work.run(), body);
+		}
+
+		private void withOrWithout(BiConsumer<Shop, Runnable> with, BiConsumer<Stock, Runnable> without,
+				Runnable work) {
+			if (this.locks) {
+				with.accept(this.context.getBean(Shop.class), work);
+			}
+			else {
+				without.accept(stock(), work);
+			}
+		}
+
+		private void buy(int id) {
+			entities().find(Cart.class, id).total++;
+		}
+
+		private void assertAdds(int expected, Runnable request) {
+			// The first run creates the rows of the fencing table.
+			record(true, request);
+			int without = record(false, request).size();
+			assertThat(record(true, request)).hasSize(without + expected);
+		}
+
+		private List<String> record(boolean locks, Runnable request) {
+			this.locks = locks;
+			this.statements.remove();
+			request.run();
+			return this.statements.get();
+		}
+
+	}
+
+	static class Shop {
+
+		@DistributedLock(key = "#id")
+		@Transactional
+		public void lockedTransaction(int id, Runnable work) {
+			work.run();
+		}
+
+		@DistributedLock("0")
+		@Transactional(propagation = Propagation.REQUIRES_NEW)
+		public void lockedNewTransaction(Runnable work) {
+			work.run();
+		}
+
+		@DistributedLock("0")
+		public void locked(Runnable work) {
+			work.run();
+		}
+
+	}
+
+	@Entity(name = "costed_cart")
+	static class Cart {
+
+		@Id
+		int id;
+
+		int total;
+
+		@OneToMany(mappedBy = "cart")
+		Set<Line> lines;
+
+		@ElementCollection
+		@CollectionTable(name = "costed_tag", joinColumns = @JoinColumn(name = "cart"))
+		Set<Integer> tags;
+
+	}
+
+	@Entity(name = "costed_line")
+	static class Line {
+
+		@Id
+		int id;
+
+		@ManyToOne(fetch = FetchType.LAZY)
+		@JoinColumn(name = "cart")
+		Cart cart;
+
 	}
 
 	@Nested
-	class PostgreSql extends Contract implements OnDatabase.PostgreSql {
+	class H2 extends Contract implements OnDatabase.H2 {
 
 		@Override
-		int column() {
-			return 2;
+		int select(int h2, int postgresql, int mysql) {
+			return h2;
 		}
 
 	}
 
 	@Nested
+	@Tag("long")
+	class PostgreSql extends Contract implements OnDatabase.PostgreSql {
+
+		@Override
+		int select(int h2, int postgresql, int mysql) {
+			return postgresql;
+		}
+
+	}
+
+	@Nested
+	@Tag("long")
 	class MySql extends Contract implements OnDatabase.MySql {
 
 		@Override
-		int column() {
-			return 3;
+		int select(int h2, int postgresql, int mysql) {
+			return mysql;
 		}
 
 	}

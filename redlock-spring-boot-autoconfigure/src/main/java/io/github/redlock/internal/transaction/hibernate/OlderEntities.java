@@ -7,6 +7,7 @@ package io.github.redlock.internal.transaction.hibernate;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +129,16 @@ final class OlderEntities {
 	}
 
 	/**
+	 * Read the rows of several entities that a flush is about to check one by one. Those
+	 * that match then need no statement of their own. Nothing changes for the others.
+	 */
+	void checkAhead() {
+		if (this.entities.size() > 1) {
+			compare(this.entities.keySet(), RowReader.filtersOf(this.session), Purpose.WRITE, new HashMap<>());
+		}
+	}
+
+	/**
 	 * Fail for a changed entity that matches a filter. Any other that differs fails when
 	 * it is used.
 	 */
@@ -160,6 +171,8 @@ final class OlderEntities {
 			.filter((entry) -> !EntityNotes.of(entry).filters.equals(enabled))
 			.collect(Collectors.groupingBy((entry) -> EntityNotes.of(entry).filters))
 			.forEach((filters, entries) -> compare(entries, filters, purpose, differences));
+		differences.forEach(
+				(entry, difference) -> EntityNotes.of(entry).markOutdated(difference.equals(EntityComparison.DELETED)));
 		return differences;
 	}
 
@@ -173,19 +186,16 @@ final class OlderEntities {
 				.toList();
 			reader.prefetch(entries, comparisons.stream().flatMap((each) -> each.collections.stream()).toList());
 			for (EntityComparison comparison : comparisons) {
-				EntityNotes notes = EntityNotes.of(comparison.entry);
 				String difference = comparison.run(purpose);
 				if (difference != null) {
-					notes.markOutdated(differences
-						.merge(comparison.entry, difference,
-								(first, second) -> first.equals(EntityComparison.DELETED) ? second : first)
-						.equals(EntityComparison.DELETED));
+					differences.merge(comparison.entry, difference,
+							(first, second) -> first.equals(EntityComparison.DELETED) ? second : first);
 					continue;
 				}
 				differences.remove(comparison.entry);
 				// A later read must still notice a column that no update writes.
 				if (purpose != Purpose.WRITE || comparison.run(Purpose.READ) == null) {
-					notes.markCurrent();
+					EntityNotes.of(comparison.entry).markCurrent();
 				}
 				this.matched.add(comparison);
 				// The application may clear the session, and then save the entity.

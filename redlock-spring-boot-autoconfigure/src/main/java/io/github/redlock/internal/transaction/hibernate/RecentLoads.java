@@ -40,8 +40,10 @@ final class RecentLoads {
 	/** Return whether an entity is known to have been last read before a lock began. */
 	boolean isOlderThan(Object entity, long lockSequence) {
 		boolean found = false;
+		// An entity that is saved was usually loaded a moment ago.
+		int newest = this.count.get() - 1;
 		for (int i = 0; i < CAPACITY; i++) {
-			Load load = this.loads.get(i);
+			Load load = this.loads.get(Math.floorMod(newest - i, CAPACITY));
 			if (load != null && load.refersTo(entity)) {
 				if (load.sequence >= lockSequence) {
 					return false;

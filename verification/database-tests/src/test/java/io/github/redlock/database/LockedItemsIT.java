@@ -1,0 +1,150 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.database;
+
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.transaction.TransactionDefinition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/**
+ * Tests a transaction that locks each of its items, and whose checks therefore share
+ * their statements. {@link FencingCostIT} counts those.
+ */
+class LockedItemsIT {
+
+	abstract static class Contract extends AbstractItemContract {
+
+		private static final int ITEMS = 5;
+
+		/** Give each resource a row, because a new one is not compared. */
+		@BeforeEach
+		void createItems() {
+			this.admin.execute("INSERT INTO item VALUES (2, 0), (3, 0), (4, 0), (5, 0)");
+			LongStream.rangeClosed(1, ITEMS).forEach(this::sellElsewhere);
+			this.admin.execute("UPDATE item SET sold = 0");
+		}
+
+		void sellElsewhere(long id) {
+			inBackground(() -> lock(id, (same) -> stock().transaction(() -> sell(id)))).join();
+		}
+
+		void lock(long id, LongConsumer work) {
+			this.redlock.run("item:" + id, (lock) -> work.accept(id));
+		}
+
+		void lockEach(LongConsumer work) {
+			LongStream.rangeClosed(1, ITEMS).forEach((id) -> lock(id, work));
+		}
+
+		void sell(long id) {
+			entities().find(Item.class, id).sold++;
+		}
+
+		List<Long> sales() {
+			return this.admin.queryForList("SELECT sold FROM item ORDER BY id", Long.class);
+		}
+
+		@ParameterizedTest
+		@ValueSource(longs = { 1, 3, 5 })
+		void flushRejectsAnyOutdatedEntityAmongOthers(long outdated) {
+			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(() -> transaction(
+					(template) -> template.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED), () -> {
+						List<Item> items = entities().createQuery("FROM sold_item ORDER BY id", Item.class)
+							.getResultList();
+						sellElsewhere(outdated);
+						lockEach((id) -> items.get((int) id - 1).sold++);
+					}))
+				.withMessageContaining("sold");
+			assertThat(sales()).containsOnly(0L, 1L).containsOnlyOnce(1L);
+		}
+
+		@Test
+		void flushIgnoresUnchangedEntityWhoseRowOwnSqlHasChanged() {
+			stock().transaction(() -> {
+				lockEach((id) -> {
+					if (id == 2) {
+						entities().find(Item.class, id);
+						jdbc().update("UPDATE item SET sold = 7 WHERE id = 2");
+					}
+					else {
+						sell(id);
+					}
+				});
+				assertThat(entities().createQuery("SELECT SUM(sold) FROM sold_item", Long.class).getSingleResult())
+					.isEqualTo(11);
+			});
+			assertThat(sales()).containsExactly(1L, 7L, 1L, 1L, 1L);
+		}
+
+	}
+
+	abstract static class InnoDbContract extends Contract {
+
+		/** The first, the second and each later lock check the snapshot in other ways. */
+		@ParameterizedTest
+		@ValueSource(longs = { 1, 2, 3, 5 })
+		void rejectsOutdatedSnapshotAtAnyLock(long outdated) {
+			assertThatExceptionOfType(OptimisticLockingFailureException.class)
+				.isThrownBy(() -> stock().transaction(() -> {
+					stock().read();
+					sellElsewhere(outdated);
+					lockEach(this::sell);
+				}))
+				.withMessageContainingAll("snapshot", "item:" + outdated);
+			assertThat(sales()).containsOnly(0L, 1L).containsOnlyOnce(1L);
+		}
+
+		@Test
+		void rejectsCommitIfRowOfAnyLockHasChangedAfterImplicitCommit() {
+			assertThatExceptionOfType(OptimisticLockingFailureException.class)
+				.isThrownBy(() -> stock().transaction(() -> {
+					lockEach(this::sell);
+					jdbc().execute("COMMIT");
+					this.admin.execute("UPDATE redlock_fence SET version = 1 ORDER BY resource_key LIMIT 1");
+				}))
+				.withMessageContaining("ended too early");
+			assertThat(sales()).containsOnly(0L);
+		}
+
+	}
+
+	@Nested
+	class H2 extends Contract implements OnDatabase.H2 {
+
+	}
+
+	@Nested
+	@Tag("long")
+	class PostgreSql extends Contract implements OnDatabase.PostgreSql {
+
+	}
+
+	@Nested
+	@Tag("long")
+	class MySql extends InnoDbContract implements OnDatabase.MySql {
+
+	}
+
+	@Nested
+	@Tag("long")
+	class MariaDb extends InnoDbContract implements OnDatabase.MariaDb {
+
+	}
+
+}
