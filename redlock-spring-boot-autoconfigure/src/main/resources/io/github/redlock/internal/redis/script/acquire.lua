@@ -6,7 +6,7 @@
 --   holders.lua: NO_EXPIRY, callIfTypeMatches, readLock, conflicts, isIndexTaken, remainingTtl, hold
 --   queue.lua: dequeue, readQueue, isEligible, enqueue, advanceQueue
 --   owner.lua: ownerOf
---   uncontended.lua: heldReply
+--   uncontended.lua: GRANTED, heldReply
 --
 -- Lock all of the requested resources, or none of them. Retrying a request is safe, because a key that already holds
 -- the caller's lock value is treated as free.
@@ -87,6 +87,9 @@ function commands.ACQUIRE()
 			dequeue(queues[i], waiter)
 		end
 		highestTicket = math.max(highestTicket, advanceQueue(locks[i], queues[i]))
+	end
+	if status == 'GRANTED' and highestTicket == 0 then
+		return GRANTED
 	end
 	return status == 'HELD' and heldReply(highestTicket, detail, holder, owner) or { status, highestTicket, detail }
 end

@@ -62,7 +62,7 @@ local function removeHolder(lock, holder)
 		formerHeader = changePermit(lock, permit, -1)
 		lock.freedPermit = permit
 	end
-	if lock.taken == 0 and #redis.call('ZRANGE', lock.key, '2', '2') == 0 then
+	if lock.taken == 0 and (lock.onlyHolder == holder or #redis.call('ZRANGE', lock.key, '2', '2') == 0) then
 		redis.call('DEL', lock.key)
 		lock.shared = false
 	elseif formerHeader then
@@ -73,14 +73,8 @@ local function removeHolder(lock, holder)
 	end
 end
 
-local cleanedKeys = {} -- the keys that have no expired holders, so that later requests can skip the search
-
 local function removeExpiredHolders(lock)
-	if cleanedKeys[lock.key] then
-		return
-	end
 	local expired = redis.call('ZRANGEBYSCORE', lock.key, '1', lock.now, 'LIMIT', '0', MAX_EXPIRED)
-	cleanedKeys[lock.key] = #expired < MAX_EXPIRED
 	if #expired == MAX_EXPIRED and tonumber(redis.call('ZRANGE', lock.key, -1, -1, 'WITHSCORES')[2]) <= lock.now then
 		redis.call('DEL', lock.key)
 		lock.shared, lock.bitmap, lock.taken = false, '', 0
@@ -105,7 +99,11 @@ end
 
 -- Read the lock key of a resource, remove its expired holders, and return a table that describes the lock.
 local function readLock(resource)
-	local lock = { key = keys[resource], exclusive = false, shared = false, owned = false, bitmap = '', taken = 0 }
+	-- Declaring the common fields here saves the time to grow the table.
+	local lock = {
+		key = keys[resource], exclusive = false, shared = false, owned = false, bitmap = '', taken = 0, now = false,
+		expiry = false, onlyHolder = false, freedPermit = false, expiryChanged = false
+	}
 	if permits == 1 then
 		local current = callIfTypeMatches('GET', lock.key)
 		if current ~= nil then
@@ -114,14 +112,24 @@ local function readLock(resource)
 		end
 	end
 	lock.now = currentTime()
-	local header = callIfTypeMatches('ZRANGE', lock.key, '0', '0', 'WITHSCORES')
-	if not header or (header[1] and string.sub(header[1], 1, #HEADER) ~= HEADER) then
+	-- The members are sorted by their expiry, so the first two holders usually answer all further questions.
+	local first = callIfTypeMatches('ZRANGE', lock.key, '0', '2', 'WITHSCORES')
+	if not first or (first[1] and string.sub(first[1], 1, #HEADER) ~= HEADER) then
 		lock.exclusive = true
 		lock.owned = permits > 1 and index == 0 and callIfTypeMatches('GET', lock.key) == value
-	elseif header[1] then
-		lock.shared, lock.bitmap, lock.taken = true, string.sub(header[1], #HEADER + 1), 0 - header[2]
-		removeExpiredHolders(lock)
-		lock.expiry = member and tonumber(redis.call('ZSCORE', lock.key, member))
+	elseif first[1] then
+		lock.shared, lock.bitmap, lock.taken = true, string.sub(first[1], #HEADER + 1), 0 - first[2]
+		local earliest = tonumber(first[4])
+		if earliest and earliest <= lock.now then
+			removeExpiredHolders(lock)
+		elseif not first[5] then
+			lock.onlyHolder = first[3]
+		end
+		if lock.onlyHolder then
+			lock.expiry = lock.onlyHolder == member and earliest
+		else
+			lock.expiry = member and tonumber(redis.call('ZSCORE', lock.key, member))
+		end
 		lock.owned = lock.expiry and true or false
 	end
 	return lock
@@ -173,7 +181,10 @@ local function hold(lock)
 		if lock.exclusive and lock.owned then
 			downgrade(lock)
 		elseif index > 0 and not lock.owned then
-			redis.call('ZREM', lock.key, changePermit(lock, index, 1))
+			local formerHeader = changePermit(lock, index, 1)
+			if exists then
+				redis.call('ZREM', lock.key, formerHeader)
+			end
 		elseif not lock.shared then
 			lock.bitmap = ''
 		end
@@ -186,7 +197,7 @@ local function hold(lock)
 		lock.shared = true
 	end
 	if not exists then
-		raiseTtl(lock)
+		redis.call('PEXPIRE', lock.key, ttl)
 	end
 end
 
