@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  * Queued calls are merged into {@linkplain Invocation invocations} and sent in batches.
  * Several batches can be in flight. If an invocation must be sent again, all later
  * invocations are sent again too, so that the calls still run in their original order.
- * For example, a release must not overtake the acquisition that it undoes.
+ * For example, a release must not overtake the acquisition that it undoes. Calls for
+ * different resources can change their order before they are sent (see
+ * {@link LargeCalls}).
  * <p>
  * If the connection is idle, a request is sent immediately. Otherwise, it joins the next
  * batch, which runs up to 32 requests in one script invocation. A script cannot use keys
@@ -45,15 +47,19 @@ final class Pipeline {
 	static final int MAX_QUEUED = 100_000;
 
 	/**
-	 * The maximum number of calls in a batch. The first batch in flight must fit into the
-	 * socket's send buffer, because a write has no timeout and no thread is reading yet.
+	 * The {@linkplain ScriptCall#work() work} at which a batch ends. Its replies are
+	 * delivered together, so a server that needed seconds for a batch would seem silent.
+	 * The first batch in flight should also fit into the socket's send buffer, because a
+	 * write has no timeout and no thread is reading yet.
 	 */
 	static final int MAX_BATCH = 256;
 
-	/** The number of calls in flight at which no further batch is sent. */
+	/** The work in flight at which no further batch is sent. */
 	static final int MAX_IN_FLIGHT = 8 * MAX_BATCH;
 
 	private final Deque<ScriptCall> queued = new ArrayDeque<>();
+
+	private final LargeCalls large = new LargeCalls();
 
 	/** The invocations to send again, before any queued call. */
 	private final Deque<Invocation> replays = new ArrayDeque<>();
@@ -67,7 +73,7 @@ final class Pipeline {
 	/** The scripts whose source has been sent to the server. */
 	private final Set<LockScript> loaded = EnumSet.noneOf(LockScript.class);
 
-	private int callsInFlight;
+	private int workInFlight;
 
 	private long invocations;
 
@@ -82,11 +88,11 @@ final class Pipeline {
 
 	/** Add a call to the queue, and return {@code false} if the queue is full. */
 	boolean add(ScriptCall call) {
-		return this.queued.size() < MAX_QUEUED && this.queued.add(call);
+		return queueLength() < MAX_QUEUED && (this.large.hold(call) || this.queued.add(call));
 	}
 
 	int queueLength() {
-		return this.queued.size();
+		return this.queued.size() + this.large.size();
 	}
 
 	boolean hasQueued(Predicate<ScriptCall> condition) {
@@ -103,8 +109,7 @@ final class Pipeline {
 
 	/** Return whether calls are waiting, and another batch may be sent. */
 	boolean canSend() {
-		return (hasReplays() || !this.queued.isEmpty()) && this.repeated.isEmpty()
-				&& this.callsInFlight < MAX_IN_FLIGHT;
+		return (hasReplays() || queueLength() > 0) && this.repeated.isEmpty() && this.workInFlight < MAX_IN_FLIGHT;
 	}
 
 	/** Prepare for a new connection. */
@@ -126,25 +131,26 @@ final class Pipeline {
 		if (rejection != null) {
 			requeueReplays();
 		}
+		this.large.admitTo(this.queued);
 		if (releasesFirst && this.queued.size() > 1) {
 			advanceReleases();
 		}
 		List<Invocation> batch = new ArrayList<>();
-		int limit = this.callsInFlight + MAX_BATCH;
-		while (hasReplays() && this.callsInFlight < limit) {
-			this.callsInFlight += this.replays.element().calls.size();
+		int limit = this.workInFlight + MAX_BATCH;
+		while (hasReplays() && this.workInFlight < limit) {
+			this.workInFlight += this.replays.element().work();
 			batch.add(this.replays.remove());
 		}
 		Invocation last = null;
-		while (!this.queued.isEmpty() && this.callsInFlight < limit) {
-			ScriptCall call = this.queued.remove();
+		while (!this.queued.isEmpty() && this.workInFlight < limit) {
+			ScriptCall call = dequeue();
 			Vote.Failed failure = call.isExpired() ? Vote.Failed.EXPIRED
 					: (rejection != null) ? rejection.failureOf(call) : null;
 			if (failure != null) {
 				outcomes.add(new Outcome(call, failure));
 				continue;
 			}
-			this.callsInFlight++;
+			this.workInFlight += call.work();
 			if (last == null || this.target != Target.MERGED_REQUESTS
 					|| (releasesFirst && call.requiresReplicas() && !last.requiresReplicas()) || !last.merge(call)) {
 				last = new Invocation(call, ++this.invocations);
@@ -157,6 +163,12 @@ final class Pipeline {
 		}
 		this.inFlight.addAll(batch);
 		return batch;
+	}
+
+	private ScriptCall dequeue() {
+		ScriptCall call = this.queued.remove();
+		this.large.dequeued(call);
+		return call;
 	}
 
 	/**
@@ -214,7 +226,7 @@ final class Pipeline {
 					return (Throwable) part;
 				}
 			}
-			this.callsInFlight -= this.inFlight.remove().calls.size();
+			this.workInFlight -= this.inFlight.remove().work();
 			this.receiptWritten = this.receiptWritten
 					|| (!(reply instanceof Throwable) && invocation.receiptKey() != null);
 			if (!repeatIfNecessary(invocation, reply)) {
@@ -286,7 +298,7 @@ final class Pipeline {
 		}
 		this.repeated.clear();
 		this.inFlight.clear();
-		this.callsInFlight = 0;
+		this.workInFlight = 0;
 	}
 
 	/**
@@ -296,8 +308,10 @@ final class Pipeline {
 	void failAll(Vote.Failed failure, List<Outcome> outcomes) {
 		replayAll();
 		requeueReplays();
-		this.queued.forEach((call) -> outcomes.add(new Outcome(call, failure)));
-		this.queued.clear();
+		while (queueLength() > 0) {
+			this.large.admitTo(this.queued);
+			outcomes.add(new Outcome(dequeue(), failure));
+		}
 	}
 
 	/** What a connection leads to. */

@@ -24,6 +24,7 @@ import io.github.redlock.support.Votes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -281,6 +282,71 @@ class PipelineTests {
 		assertThat(this.pipeline.queueLength()).isZero();
 		this.pipeline.add(call);
 		assertThat(this.pipeline.canSend()).as("failed calls no longer count").isTrue();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1000, 10", "16, 65000" })
+	void limitsBatchAndCallsInFlightByTheirWork(int resources, int length) {
+		IntStream.range(0, 200).forEach((i) -> add(LockCommand.RELEASE, names(i + ":", resources, length)));
+		int sent = 0;
+		while (this.pipeline.canSend()) {
+			assertThat(nextBatch()).hasSize(1);
+			sent++;
+		}
+		assertThat(sent).isBetween(2, 3);
+		this.pipeline.failAll(Vote.Failed.EXPIRED, this.outcomes);
+		assertThat(this.outcomes).hasSize(200);
+		assertThat(this.pipeline.canSend()).isFalse();
+	}
+
+	@Test
+	void smallCallOvertakesOnlyLargeCallsForOtherResources() {
+		List<String> first = names("a", 300, 0);
+		List<String> second = names("b", 300, 0);
+		add(LockCommand.RELEASE, first);
+		add(LockCommand.RELEASE, second);
+		add(LockCommand.ACQUIRE, List.of("b7", "c"));
+		add(LockCommand.EXTEND, "c");
+		add(LockCommand.EXTEND, "bystander");
+		assertThat(sendAll()).containsExactly(List.of("bystander"), first, second, List.of("b7", "c"), List.of("c"));
+		add(LockCommand.RELEASE, first);
+		add(LockCommand.EXTEND, "b7");
+		assertThat(sendAll()).as("once the earlier calls have left").containsExactly(List.of("b7"), first);
+	}
+
+	@Test
+	void steadySmallCallsNeitherStarveLargeCallsNorQueueBehindMany() {
+		IntStream.range(0, 20).forEach((i) -> add(LockCommand.RELEASE, names(i + ":", 300, 0)));
+		IntStream.range(0, 3 * Pipeline.MAX_BATCH).forEach((i) -> add(LockCommand.EXTEND, "small"));
+		List<Boolean> large = new ArrayList<>();
+		for (int round = 0; round < 12; round++) {
+			List<Invocation> batch = nextBatch();
+			List<ScriptCall> calls = batch.stream().flatMap((invocation) -> invocation.calls.stream()).toList();
+			large.add(calls.stream().anyMatch((call) -> call.resources().size() > 1));
+			answer(batch);
+			calls.stream().filter((call) -> call.resources().size() == 1).forEach(this.pipeline::add);
+		}
+		assertThat(large).containsExactly(false, false, false, true, false, false, false, true, false, false, false,
+				true);
+	}
+
+	private List<List<String>> sendAll() {
+		List<List<String>> sent = new ArrayList<>();
+		while (this.pipeline.canSend()) {
+			List<Invocation> batch = nextBatch();
+			batch.forEach((invocation) -> invocation.calls.forEach((call) -> sent.add(call.resources())));
+			answer(batch);
+		}
+		return sent;
+	}
+
+	private static List<String> names(String prefix, int count, int padding) {
+		return IntStream.range(0, count).mapToObj((i) -> prefix + "x".repeat(padding) + i).toList();
+	}
+
+	private void add(LockCommand command, List<String> resources) {
+		LockRequest request = new LockRequest(resources, "value", Duration.ofSeconds(1), ++this.token);
+		this.pipeline.add(new VoteCall(new LockKeys(""), new LockMessage(command, request), this.votes::add));
 	}
 
 	private LockRequest request(String resource) {

@@ -46,6 +46,12 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	 */
 	public static final Duration CHECK_ONLY = Duration.ofMillis(1);
 
+	/** The most {@link #work()} that takes a server no more than about a millisecond. */
+	public static final int MAX_SMALL_WORK = 32;
+
+	/** The length of a name that costs as much as one more resource. */
+	private static final int CHARACTERS_PER_WORK = 1024;
+
 	/** The request for a {@link LockCommand#PROBE}. */
 	public static final LockRequest NOTHING = new LockRequest(List.of(), "", Duration.ZERO, NO_TOKEN);
 
@@ -80,6 +86,28 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	/** Return a request for a read lock that has the same lock value as this request. */
 	public LockRequest downgraded() {
 		return new LockRequest(this.resources, this.value, this.ttl, NO_TOKEN, 1, SHARED, 0, this.ticket);
+	}
+
+	/**
+	 * Estimate what this request costs the client and the server, in units of one
+	 * resource with a short name.
+	 */
+	public int work() {
+		return work(this.resources);
+	}
+
+	private static int work(List<String> resources) {
+		return resources.size() + ResourceList.of(resources).characters() / CHARACTERS_PER_WORK;
+	}
+
+	/** Return whether many requests like this one would noticeably delay others. */
+	public boolean isLarge() {
+		return isLarge(this.resources);
+	}
+
+	/** Return whether a request for the given resources {@link #isLarge()}. */
+	public static boolean isLarge(List<String> resources) {
+		return work(resources) > MAX_SMALL_WORK;
 	}
 
 	public boolean isExclusive() {

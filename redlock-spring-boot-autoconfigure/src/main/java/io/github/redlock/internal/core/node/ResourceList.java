@@ -30,13 +30,20 @@ public final class ResourceList extends AbstractList<String> implements RandomAc
 
 	private final String[] names;
 
+	private final int characters;
+
 	private transient volatile @Nullable Set<String> index;
 
 	private ResourceList(String[] names) {
 		this.names = names;
+		int characters = 0;
+		for (String name : names) {
+			characters += name.length();
+		}
+		this.characters = characters;
 	}
 
-	public static List<String> of(Collection<String> names) {
+	public static ResourceList of(Collection<String> names) {
 		return (names instanceof ResourceList list) ? list : new ResourceList(names.toArray(String[]::new));
 	}
 
@@ -60,6 +67,11 @@ public final class ResourceList extends AbstractList<String> implements RandomAc
 	public static boolean isControl(int ch) {
 		int type = Character.getType(ch);
 		return type == Character.CONTROL || type == Character.LINE_SEPARATOR || type == Character.PARAGRAPH_SEPARATOR;
+	}
+
+	/** Return the total length of the names. */
+	int characters() {
+		return this.characters;
 	}
 
 	@Override

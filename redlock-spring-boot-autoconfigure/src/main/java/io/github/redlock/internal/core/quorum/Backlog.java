@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import io.github.redlock.internal.core.concurrent.TimeSource;
+import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.internal.core.node.Vote;
 import org.slf4j.Logger;
 
@@ -30,10 +31,16 @@ final class Backlog {
 
 	/**
 	 * Five times the number at which {@code AdmissionControl} makes attempts wait for a
-	 * majority, so that only a minority can reach this limit, even in a burst. A full
-	 * backlog takes about 20 MB.
+	 * majority, so that only a minority can reach this limit, even in a burst of both
+	 * small and large requests. A full backlog takes about 20 MB.
 	 */
 	static final int MAX_ATTEMPTS = 5000;
+
+	/**
+	 * The work for which a large request counts as one attempt. A quorum then has about
+	 * ten requests with 1,000 resources each to answer, and a full backlog has fifty.
+	 */
+	private static final int WORK_PER_ATTEMPT = 10;
 
 	private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -46,7 +53,9 @@ final class Backlog {
 
 	private final TimeSource time;
 
-	private final AtomicInteger attempts = new AtomicInteger();
+	private final AtomicInteger small = new AtomicInteger();
+
+	private final AtomicInteger large = new AtomicInteger();
 
 	private final AtomicLong nextWarningAt;
 
@@ -56,16 +65,30 @@ final class Backlog {
 		this.nextWarningAt = new AtomicLong(time.nanoTime());
 	}
 
-	void attemptSent() {
-		this.attempts.incrementAndGet();
+	void attemptSent(LockRequest request) {
+		count(request, 1);
 	}
 
-	void attemptEnded() {
-		this.attempts.decrementAndGet();
+	void attemptEnded(LockRequest request) {
+		count(request, -1);
 	}
 
-	int size() {
-		return this.attempts.get();
+	private void count(LockRequest request, int change) {
+		if (request.isLarge()) {
+			this.large.addAndGet(change * (request.work() / WORK_PER_ATTEMPT));
+		}
+		else {
+			this.small.addAndGet(change);
+		}
+	}
+
+	/** Return the share of either the large requests or the small ones. */
+	int size(boolean large) {
+		return (large ? this.large : this.small).get();
+	}
+
+	private int size() {
+		return this.small.get() + this.large.get();
 	}
 
 	boolean isFull() {
@@ -88,9 +111,9 @@ final class Backlog {
 		long now = this.time.nanoTime();
 		long due = this.nextWarningAt.get();
 		if (now - due >= 0 && this.nextWarningAt.compareAndSet(due, now + WARNING_INTERVAL_NANOS)) {
-			logger.warn("Redis node {} has {} unanswered lock requests, so new locks skip it until it catches up."
+			logger.warn("Redis node {} has too many unanswered lock requests, so new locks skip it until it catches up."
 					+ " These locks tolerate fewer node failures. Check the latency of the server, its network and its replicas",
-					this.node, MAX_ATTEMPTS);
+					this.node);
 		}
 		return SKIPPED;
 	}

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
+import io.github.redlock.internal.core.node.LockRequest;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.DataAccessResourceFailureException;
@@ -25,7 +26,7 @@ public final class Invocation {
 	 * The limit for the total {@linkplain VoteCall#cost() cost} of the requests, which
 	 * keeps an invocation from blocking the server for more than about a millisecond.
 	 */
-	private static final int MAX_COST = 32;
+	private static final int MAX_COST = LockRequest.MAX_SMALL_WORK;
 
 	public final LockScript script;
 
@@ -93,6 +94,15 @@ public final class Invocation {
 			}
 		}
 		markRepeated();
+	}
+
+	/** Return the total {@link ScriptCall#work()} of the calls. */
+	public int work() {
+		int work = 0;
+		for (ScriptCall call : this.calls) {
+			work += call.work();
+		}
+		return work;
 	}
 
 	/** See {@link ScriptCall#requiresReplicas()}. */

@@ -43,6 +43,16 @@ public abstract class ScriptCall {
 
 	public abstract List<String> arguments();
 
+	/** Return the resources that this call locks, extends or releases. */
+	public List<String> resources() {
+		return List.of();
+	}
+
+	/** See {@link io.github.redlock.internal.core.node.LockRequest#work()}. */
+	public int work() {
+		return 1;
+	}
+
 	/**
 	 * Complete this call with the server's reply.
 	 * @param reply a value, or an exception for an error reply

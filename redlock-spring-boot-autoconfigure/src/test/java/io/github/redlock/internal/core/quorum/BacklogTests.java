@@ -138,7 +138,7 @@ class BacklogTests {
 		for (int expected : List.of(1, 0, 1)) {
 			fillBacklog();
 			assertThat(LogCapture.during(() -> this.redlock.acquire("a").release())).hasSize(expected)
-				.allMatch((line) -> line.startsWith("Redis node slow has 5000 unanswered lock requests"));
+				.allMatch((line) -> line.startsWith("Redis node slow has too many unanswered lock requests"));
 			this.time.advance(Duration.ofSeconds(30));
 		}
 	}
@@ -151,7 +151,7 @@ class BacklogTests {
 		new Acquirer(context, LockSettings.DEFAULTS, () -> {
 		}).acquire(List.of("a"), LockOptions.defaults());
 		this.time.advance(SLOW);
-		assertThat(context.nodes().members).allMatch((node) -> node.pendingAttempts() == 0);
+		assertThat(context.nodes().members).allMatch((node) -> node.pendingAttempts(false) == 0);
 	}
 
 	@ParameterizedTest

@@ -64,6 +64,40 @@ class AdmissionControlTests {
 		assertThat(this.cluster.node(0).log()).as("requests in arrival order").endsWith("acquire [late]");
 	}
 
+	/** Start calls, each of which counts as 100 small ones. */
+	private List<CompletableFuture<LockHandle>> startLargeBurst(int calls) {
+		String padding = "x".repeat(64_000);
+		return IntStream.range(0, calls)
+			.mapToObj((call) -> this.redlock.acquireAsync(
+					IntStream.range(0, 16).mapToObj((i) -> call + ":" + i + padding).toList(), LockOptions.defaults()))
+			.toList();
+	}
+
+	@Test
+	void largeAcquisitionsWaitWithoutDelayingSmallOnes() {
+		this.cluster.nodes().forEach((node) -> node.latency(LATENCY, LATENCY));
+		List<CompletableFuture<LockHandle>> burst = startLargeBurst(30);
+		CompletableFuture<LockHandle> small = acquire("small");
+		this.cluster.clearLogs();
+		advance(LATENCY);
+		assertThat(this.cluster.node(0).log()).hasSize(11).endsWith("acquire [small]");
+		advance(LATENCY);
+		assertThat(small).isCompleted();
+		advance(Duration.ofMillis(50));
+		assertThat(burst).allMatch((lock) -> lock.isDone() && lock.join().isValid());
+	}
+
+	@Test
+	@Tag("long")
+	void largeAcquisitionThatGetsNoTurnNamesOverload() {
+		Duration slow = FakeCluster.COMMAND_TIMEOUT.dividedBy(3);
+		this.cluster.nodes().forEach((node) -> node.latency(slow, slow));
+		List<CompletableFuture<LockHandle>> burst = startLargeBurst(100);
+		advance(Duration.ofSeconds(13));
+		assertThat(burst.subList(0, 80)).allMatch((lock) -> lock.isDone() && lock.join().isValid());
+		assertThat(burst.get(99)).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("overloaded");
+	}
+
 	@Test
 	void releaseIsNotDelayedByQueuedAcquisitions() {
 		CompletableFuture<LockHandle> holder = acquire("held");
