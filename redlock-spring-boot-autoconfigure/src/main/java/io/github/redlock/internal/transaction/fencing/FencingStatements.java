@@ -56,7 +56,7 @@ final class FencingStatements {
 	 * Reads and locks the row of a key. A plain query could take the transaction's
 	 * snapshot before the application's first query, and so hide later commits from it.
 	 */
-	final String selectForUpdate;
+	final String selectRowForUpdate;
 
 	/**
 	 * Inserts or updates the row of a resource, and so locks it. An existing row keeps
@@ -109,7 +109,7 @@ final class FencingStatements {
 		this.name = name;
 		this.table = table;
 		this.qualified = table.contains(".");
-		this.selectForUpdate = "SELECT token, version FROM " + table + " WHERE resource_key = ? FOR UPDATE";
+		this.selectRowForUpdate = "SELECT token, version FROM " + table + " WHERE resource_key = ? FOR UPDATE";
 		this.upsert = upsert(dialect).formatted(table);
 		this.storeUnlessStale = "INSERT INTO " + table + COLUMNS + " VALUES (?, ?, ?) ON DUPLICATE KEY UPDATE"
 				+ " version = CASE WHEN token > ? THEN token * " + Long.MAX_VALUE + " ELSE ? END,"
