@@ -5,10 +5,18 @@
 
 package io.github.redlock.database;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
+import jakarta.persistence.CascadeType;
+import jakarta.persistence.Embeddable;
+import jakarta.persistence.EmbeddedId;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import jakarta.persistence.JoinColumn;
+import jakarta.persistence.OneToMany;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.transaction.TransactionDefinition;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -124,8 +134,62 @@ class LockedItemsIT {
 
 	}
 
+	@Embeddable
+	record Position(int aisle, int bay) {
+	}
+
+	@Entity(name = "locked_shelf")
+	static class Shelf {
+
+		@EmbeddedId
+		Position position = new Position(1, 2);
+
+		@OneToMany(cascade = CascadeType.ALL)
+		@JoinColumn(name = "aisle", nullable = false)
+		@JoinColumn(name = "bay", nullable = false)
+		List<Box> boxes = new ArrayList<>();
+
+	}
+
+	@Entity(name = "locked_box")
+	static class Box {
+
+		@Id
+		long id;
+
+		long sold;
+
+	}
+
 	@Nested
 	class H2 extends Contract implements OnDatabase.H2 {
+
+		/**
+		 * Hibernate adds the parent's key to each child, as an attribute without a value.
+		 */
+		@Test
+		void flushAcceptsChildrenOfParentWithCompositeKey() {
+			with(application().properties("spring.jpa.hibernate.ddl-auto=create")
+				.initializers((GenericApplicationContext context) -> context.registerBean("shelves",
+						PersistenceManagedTypes.class,
+						() -> PersistenceManagedTypes.of(Shelf.class.getName(), Box.class.getName()),
+						(bean) -> bean.setPrimary(true))),
+					() -> inView(() -> {
+						Shelf shelf = new Shelf();
+						LongStream.rangeClosed(1, 5).forEach((id) -> {
+							Box box = new Box();
+							box.id = id;
+							shelf.boxes.add(box);
+						});
+						stock().transaction(() -> entities().persist(shelf));
+						stock().transaction(() -> lockEach((id) -> {
+							if (id > 1) {
+								shelf.boxes.get((int) id - 1).sold++;
+							}
+						}));
+					}));
+			assertThat(this.admin.queryForObject("SELECT SUM(sold) FROM locked_box", Long.class)).isEqualTo(4);
+		}
 
 	}
 
