@@ -92,7 +92,8 @@ final class LockedTransactions implements AutoCloseable {
 			onPostgresql.warmUp(forms);
 			onMysql.warmUp(forms);
 			List<List<String>> rows = new ArrayList<>();
-			rows.add(List.of("Form", "Database", "Round trips", ONE.toString(), "CPU, ms", MANY.toString(), "CPU, ms"));
+			rows.add(List.of("Form", "Database", "Database round trips", ONE.toString(), "CPU, ms", MANY.toString(),
+					"CPU, ms"));
 			for (Form form : forms) {
 				rows.add(onPostgresql.measure(form, rounds, report));
 				rows.add(onMysql.measure(form, rounds, report));
@@ -112,7 +113,6 @@ final class LockedTransactions implements AutoCloseable {
 						Comparison.WARM_UP.dividedBy(forms.size()));
 			}
 		}
-		this.costs.clear();
 	}
 
 	private Comparison<Threads> compare(Form form) {
@@ -162,20 +162,22 @@ final class LockedTransactions implements AutoCloseable {
 			report.addWithChart(comparison);
 		}
 		List<String> row = new ArrayList<>(
-				List.of(form.heading(), this.product, both(form, ONE, Cost::roundTrips, "%,.0f")));
+				List.of(form.heading(), this.product, both(comparison, form, ONE, Cost::roundTrips, "%,.0f")));
 		for (Threads threads : List.of(ONE, MANY)) {
 			row.add(Report.spread(comparison.ratios(threads.toString(), Report.LIBRARY)));
-			row.add(both(form, threads, Cost::cpuMillis, (form.deposits() > 1) ? "%.0f" : "%.2f"));
+			row.add(both(comparison, form, threads, Cost::cpuMillis, (form.deposits() > 1) ? "%.0f" : "%.2f"));
 		}
 		return row;
 	}
 
-	/** Format the median costs of this library and of Redisson. */
-	private String both(Form form, Threads threads, ToDoubleFunction<Cost> part, String format) {
+	/** Format the median costs of this library and of Redisson, without the warm-up. */
+	private String both(Comparison<?> comparison, Form form, Threads threads, ToDoubleFunction<Cost> part,
+			String format) {
+		int rounds = comparison.rates(threads.toString(), REDISSON).size();
 		return Stream.of(Report.LIBRARY, REDISSON)
 			.map((name) -> Objects.requireNonNull(this.costs.get(new Cell(form, name, threads))))
 			.map((all) -> String.format(Locale.ROOT, format,
-					Report.median(all.stream().map(part::applyAsDouble).toList())))
+					Report.median(all.stream().skip((long) all.size() - rounds).map(part::applyAsDouble).toList())))
 			.collect(Collectors.joining(" / "));
 	}
 

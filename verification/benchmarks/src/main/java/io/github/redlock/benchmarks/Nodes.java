@@ -30,7 +30,8 @@ import org.springframework.util.Assert;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Independent local Redis servers. Network delay and fsync are enabled by default.
+ * Independent local Redis servers. By default, they have network delay and no
+ * persistence.
  */
 final class Nodes implements AutoCloseable {
 
