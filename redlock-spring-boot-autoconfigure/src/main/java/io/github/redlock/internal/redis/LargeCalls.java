@@ -6,24 +6,25 @@
 package io.github.redlock.internal.redis;
 
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 
 import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.internal.redis.script.ScriptCall;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Lets {@linkplain LockRequest#isLarge() large} calls enter the queue of a
- * {@link Pipeline} one batch at a time. Suppose that 500 locks with 1,000 resources each
- * are released together. That takes the server several seconds, and in a single queue,
- * the renewal of an unrelated lock would wait for all of them.
+ * The {@linkplain LockRequest#isLarge() large} calls that have reached the head of a
+ * {@link Pipeline}'s queue. Suppose that 500 locks with 1,000 resources each are released
+ * together. That takes the server several seconds, and in a single queue, the renewal of
+ * an unrelated lock would wait for all of them. Each batch therefore takes its share from
+ * both queues, so that neither kind of call can hold up the other.
  * <p>
  * A small call never overtakes a call with which it shares a resource, so it waits here
  * too in that case. Otherwise, an acquisition could find the key that this client has
- * already released. Not thread-safe.
+ * already released. Overtaking can raise a shared fencing counter, which costs a large
+ * acquisition a second round. Not thread-safe.
  */
 final class LargeCalls {
 
@@ -32,48 +33,37 @@ final class LargeCalls {
 	/** For each resource, the latest waiting call that contains it. */
 	private Map<String, ScriptCall> latest = new HashMap<>();
 
-	/** The last call that has entered the queue from here, until it leaves that queue. */
-	private @Nullable ScriptCall admitted;
-
 	int size() {
 		return this.waiting.size();
 	}
 
-	/** Keep a call unless it may enter the queue now, and return whether it was kept. */
-	boolean hold(ScriptCall call) {
-		boolean holds = call.work() > LockRequest.MAX_SMALL_WORK
+	/** Keep a call unless it may overtake all others, and return whether it was kept. */
+	boolean defer(ScriptCall call) {
+		boolean defers = call.work() > LockRequest.MAX_SMALL_WORK
 				|| (!this.waiting.isEmpty() && call.resources().stream().anyMatch(this.latest::containsKey));
-		if (holds) {
+		if (defers) {
 			this.waiting.add(call);
 			call.resources().forEach((resource) -> this.latest.put(resource, call));
 		}
-		return holds;
+		return defers;
 	}
 
-	/** Move the calls for one batch to the queue, unless earlier ones are still there. */
-	void admitTo(Collection<ScriptCall> queue) {
-		if (this.admitted != null || this.waiting.isEmpty()) {
-			return;
-		}
-		int work = 0;
-		while (work < Pipeline.MAX_BATCH && !this.waiting.isEmpty()) {
-			ScriptCall call = this.waiting.remove();
-			call.resources().forEach((resource) -> this.latest.remove(resource, call));
-			queue.add(call);
-			work += call.work();
-			this.admitted = call;
-		}
+	ScriptCall remove() {
+		ScriptCall call = this.waiting.remove();
 		if (this.waiting.isEmpty()) {
 			// An emptied map would keep its largest table.
 			this.latest = new HashMap<>();
 		}
+		else {
+			call.resources().forEach((resource) -> this.latest.remove(resource, call));
+		}
+		return call;
 	}
 
-	/** Record that a call has left the queue. */
-	void dequeued(ScriptCall call) {
-		if (call.equals(this.admitted)) {
-			this.admitted = null;
-		}
+	List<ScriptCall> removeAll() {
+		List<ScriptCall> calls = List.copyOf(this.waiting);
+		calls.forEach((call) -> remove());
+		return calls;
 	}
 
 }

@@ -47,10 +47,11 @@ final class Pipeline {
 	static final int MAX_QUEUED = 100_000;
 
 	/**
-	 * The {@linkplain ScriptCall#work() work} at which a batch ends. Its replies are
-	 * delivered together, so a server that needed seconds for a batch would seem silent.
-	 * The first batch in flight should also fit into the socket's send buffer, because a
-	 * write has no timeout and no thread is reading yet.
+	 * The {@linkplain ScriptCall#work() work} at which a batch takes no more small calls,
+	 * and likewise no more large ones. Its replies are delivered together, so a server
+	 * that needed seconds for a batch would seem silent. The first batch in flight should
+	 * also fit into the socket's send buffer, because a write has no timeout and no
+	 * thread is reading yet.
 	 */
 	static final int MAX_BATCH = 256;
 
@@ -88,7 +89,7 @@ final class Pipeline {
 
 	/** Add a call to the queue, and return {@code false} if the queue is full. */
 	boolean add(ScriptCall call) {
-		return queueLength() < MAX_QUEUED && (this.large.hold(call) || this.queued.add(call));
+		return queueLength() < MAX_QUEUED && this.queued.add(call);
 	}
 
 	int queueLength() {
@@ -128,10 +129,9 @@ final class Pipeline {
 	 * so that their replies need not wait for the replicas
 	 */
 	List<Invocation> nextBatch(@Nullable Rejection rejection, boolean releasesFirst, List<Outcome> outcomes) {
-		if (rejection != null) {
-			requeueReplays();
+		if (rejection != null && hasReplays()) {
+			requeueAll();
 		}
-		this.large.admitTo(this.queued);
 		if (releasesFirst && this.queued.size() > 1) {
 			advanceReleases();
 		}
@@ -141,16 +141,24 @@ final class Pipeline {
 			this.workInFlight += this.replays.element().work();
 			batch.add(this.replays.remove());
 		}
-		Invocation last = null;
+		List<ScriptCall> calls = new ArrayList<>();
 		while (!this.queued.isEmpty() && this.workInFlight < limit) {
-			ScriptCall call = dequeue();
-			Vote.Failed failure = call.isExpired() ? Vote.Failed.EXPIRED
-					: (rejection != null) ? rejection.failureOf(call) : null;
-			if (failure != null) {
-				outcomes.add(new Outcome(call, failure));
-				continue;
+			ScriptCall call = this.queued.remove();
+			if (!this.large.defer(call) && isSendable(call, rejection, outcomes)) {
+				this.workInFlight += call.work();
+				calls.add(call);
 			}
-			this.workInFlight += call.work();
+		}
+		limit = this.workInFlight + MAX_BATCH;
+		while (this.large.size() > 0 && !hasReplays() && this.workInFlight < limit) {
+			ScriptCall call = this.large.remove();
+			if (isSendable(call, rejection, outcomes)) {
+				this.workInFlight += call.work();
+				calls.add(call);
+			}
+		}
+		Invocation last = null;
+		for (ScriptCall call : calls) {
 			if (last == null || this.target != Target.MERGED_REQUESTS
 					|| (releasesFirst && call.requiresReplicas() && !last.requiresReplicas()) || !last.merge(call)) {
 				last = new Invocation(call, ++this.invocations);
@@ -165,10 +173,14 @@ final class Pipeline {
 		return batch;
 	}
 
-	private ScriptCall dequeue() {
-		ScriptCall call = this.queued.remove();
-		this.large.dequeued(call);
-		return call;
+	/** Return whether a call may still be sent, and fail it otherwise. */
+	private static boolean isSendable(ScriptCall call, @Nullable Rejection rejection, List<Outcome> outcomes) {
+		Vote.Failed failure = call.isExpired() ? Vote.Failed.EXPIRED
+				: (rejection != null) ? rejection.failureOf(call) : null;
+		if (failure != null) {
+			outcomes.add(new Outcome(call, failure));
+		}
+		return failure == null;
 	}
 
 	/**
@@ -198,7 +210,9 @@ final class Pipeline {
 		requeue(releases);
 	}
 
-	private void requeueReplays() {
+	/** Put all unsent calls back into the queue, in their original order. */
+	private void requeueAll() {
+		requeue(this.large.removeAll());
 		while (hasReplays()) {
 			requeue(this.replays.removeLast().calls);
 		}
@@ -307,11 +321,9 @@ final class Pipeline {
 	 */
 	void failAll(Vote.Failed failure, List<Outcome> outcomes) {
 		replayAll();
-		requeueReplays();
-		while (queueLength() > 0) {
-			this.large.admitTo(this.queued);
-			outcomes.add(new Outcome(dequeue(), failure));
-		}
+		requeueAll();
+		this.queued.forEach((call) -> outcomes.add(new Outcome(call, failure)));
+		this.queued.clear();
 	}
 
 	/** What a connection leads to. */

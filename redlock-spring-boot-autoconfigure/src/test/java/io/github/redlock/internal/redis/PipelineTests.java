@@ -314,20 +314,36 @@ class PipelineTests {
 		assertThat(sendAll()).as("once the earlier calls have left").containsExactly(List.of("b7"), first);
 	}
 
+	/** A request times out unless the oldest one makes progress. */
 	@Test
-	void steadySmallCallsNeitherStarveLargeCallsNorQueueBehindMany() {
-		IntStream.range(0, 20).forEach((i) -> add(LockCommand.RELEASE, names(i + ":", 300, 0)));
-		IntStream.range(0, 3 * Pipeline.MAX_BATCH).forEach((i) -> add(LockCommand.EXTEND, "small"));
-		List<Boolean> large = new ArrayList<>();
-		for (int round = 0; round < 12; round++) {
+	void largeCallsShareEachBatchWithLaterSmallCalls() {
+		IntStream.range(0, 3).forEach((i) -> add(LockCommand.RELEASE, names(i + ":", 300, 0)));
+		IntStream.range(0, 4 * Pipeline.MAX_BATCH).forEach((i) -> add(LockCommand.EXTEND, "small"));
+		for (int large : new int[] { 1, 1, 1, 0 }) {
 			List<Invocation> batch = nextBatch();
-			List<ScriptCall> calls = batch.stream().flatMap((invocation) -> invocation.calls.stream()).toList();
-			large.add(calls.stream().anyMatch((call) -> call.resources().size() > 1));
+			assertThat(batch.stream().flatMap((invocation) -> invocation.calls.stream()))
+				.hasSize(Pipeline.MAX_BATCH + large)
+				.filteredOn((call) -> call.resources().size() > 1)
+				.hasSize(large);
 			answer(batch);
-			calls.stream().filter((call) -> call.resources().size() == 1).forEach(this.pipeline::add);
 		}
-		assertThat(large).containsExactly(false, false, false, true, false, false, false, true, false, false, false,
-				true);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void repeatedLargeCallsStayAheadOfWaitingOnes(boolean rejected) {
+		List<String> resources = names("a", 300, 0);
+		List<LockCommand> commands = List.of(LockCommand.RELEASE_LATER, LockCommand.RELEASE_LATER, LockCommand.RELEASE);
+		commands.forEach((command) -> add(command, resources));
+		List<ScriptCall> first = List.of(nextBatch().get(0).calls.get(0), nextBatch().get(0).calls.get(0));
+		this.pipeline.replayAll();
+		Rejection rejection = rejected
+				? Rejection.of(new Vote.Failed(FailureReason.QUARANTINED, new IllegalStateException())) : null;
+		List<ScriptCall> sent = new ArrayList<>();
+		while (this.pipeline.canSend()) {
+			this.pipeline.nextBatch(rejection, false, this.outcomes).forEach((each) -> sent.addAll(each.calls));
+		}
+		assertThat(sent).hasSize(3).doesNotHaveDuplicates().startsWith(first.get(0), first.get(1));
 	}
 
 	private List<List<String>> sendAll() {

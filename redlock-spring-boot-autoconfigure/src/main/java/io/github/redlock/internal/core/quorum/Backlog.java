@@ -31,8 +31,8 @@ final class Backlog {
 
 	/**
 	 * Five times the number at which {@code AdmissionControl} makes attempts wait for a
-	 * majority, so that only a minority can reach this limit, even in a burst of both
-	 * small and large requests. A full backlog takes about 20 MB.
+	 * majority, so that only a minority can reach this limit, even in a burst. Small and
+	 * large requests each have this limit, at which they take about 20 MB.
 	 */
 	static final int MAX_ATTEMPTS = 5000;
 
@@ -87,12 +87,11 @@ final class Backlog {
 		return (large ? this.large : this.small).get();
 	}
 
-	private int size() {
-		return this.small.get() + this.large.get();
-	}
-
-	boolean isFull() {
-		return size() >= MAX_ATTEMPTS;
+	/**
+	 * Return whether the node has too many requests of the same size as the given one.
+	 */
+	boolean isFullFor(LockRequest request) {
+		return size(request.isLarge()) >= MAX_ATTEMPTS;
 	}
 
 	/**
@@ -101,7 +100,7 @@ final class Backlog {
 	 * moments would double the node's queue.
 	 */
 	boolean hasCaughtUp() {
-		return size() < MAX_ATTEMPTS / 2;
+		return Math.max(size(false), size(true)) < MAX_ATTEMPTS / 2;
 	}
 
 	/**

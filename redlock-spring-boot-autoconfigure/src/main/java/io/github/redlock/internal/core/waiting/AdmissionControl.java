@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.github.redlock.internal.core.concurrent.CoalescingTimer;
 import io.github.redlock.internal.core.concurrent.Nanos;
@@ -76,6 +77,12 @@ public final class AdmissionControl {
 
 		private final CoalescingTimer timer;
 
+		/**
+		 * Whether a caller is about to send a large request, which is not counted yet. A
+		 * few dozen such callers together would fill the backlog of each node.
+		 */
+		private final AtomicBoolean sending = new AtomicBoolean();
+
 		private Lane(boolean forLarge, TimeSource time) {
 			this.forLarge = forLarge;
 			this.timer = new CoalescingTimer(time::scheduleForWaiter, this::admitWaiting);
@@ -88,10 +95,24 @@ public final class AdmissionControl {
 		}
 
 		/**
-		 * Return whether an attempt can be sent immediately.
+		 * Run an attempt if it can be sent immediately, and return whether it has run.
 		 */
-		public boolean isOpen() {
-			return this.waiting.isEmpty() && isQuorumReady();
+		public boolean tryRun(Runnable attempt) {
+			if (this.forLarge && !this.sending.compareAndSet(false, true)) {
+				return false;
+			}
+			try {
+				boolean open = this.waiting.isEmpty() && isQuorumReady();
+				if (open) {
+					attempt.run();
+				}
+				return open;
+			}
+			finally {
+				if (this.forLarge) {
+					this.sending.set(false);
+				}
+			}
 		}
 
 		/**

@@ -134,6 +134,19 @@ class BacklogTests {
 	}
 
 	@Test
+	void largeRequestsFillBacklogByTheirWorkAndOnlyForLargeOnes() {
+		this.slow.roundTrip = SLOW;
+		List<String> resources = IntStream.range(0, 1000).mapToObj((i) -> "load" + i).toList();
+		for (int i = 0; i < 60; i++) {
+			this.redlock.acquire(resources, LockOptions.defaults()).release();
+		}
+		assertThat(this.slow.requests).as("acquisitions and releases").isEqualTo(2 * 50);
+		this.redlock.acquire("a");
+		this.time.advance(SLOW);
+		assertThat(this.slow.log()).contains("acquire [a]");
+	}
+
+	@Test
 	void warnsOncePerMinute() {
 		for (int expected : List.of(1, 0, 1)) {
 			fillBacklog();
