@@ -23,14 +23,15 @@ import io.github.redlock.internal.redis.script.ScriptCall;
  * <p>
  * A small call never overtakes a call with which it shares a resource, so it waits here
  * too in that case. Otherwise, an acquisition could find the key that this client has
- * already released. Overtaking can raise a shared fencing counter, which costs a large
- * acquisition a second round. Not thread-safe.
+ * already released. An extension waits only for a call with its own lock value, so that a
+ * rival cannot delay it. Overtaking can raise a shared fencing counter, which costs a
+ * large acquisition a second round. Not thread-safe.
  */
 final class LargeCalls {
 
 	private final Queue<ScriptCall> waiting = new ArrayDeque<>();
 
-	/** For each resource, the latest waiting call that contains it. */
+	/** For each resource and lock value, the latest waiting call that contains it. */
 	private Map<String, ScriptCall> latest = new HashMap<>();
 
 	int size() {
@@ -39,13 +40,18 @@ final class LargeCalls {
 
 	/** Keep a call unless it may overtake all others, and return whether it was kept. */
 	boolean defer(ScriptCall call) {
-		boolean defers = call.work() > LockRequest.MAX_SMALL_WORK
-				|| (!this.waiting.isEmpty() && call.resources().stream().anyMatch(this.latest::containsKey));
+		boolean defers = call.isLarge() || (!this.waiting.isEmpty() && followsWaitingCall(call));
 		if (defers) {
 			this.waiting.add(call);
 			call.resources().forEach((resource) -> this.latest.put(resource, call));
+			this.latest.put(call.lockValue(), call);
 		}
 		return defers;
+	}
+
+	private boolean followsWaitingCall(ScriptCall call) {
+		return call.isExtension() ? this.latest.containsKey(call.lockValue())
+				: call.resources().stream().anyMatch(this.latest::containsKey);
 	}
 
 	ScriptCall remove() {
@@ -56,6 +62,7 @@ final class LargeCalls {
 		}
 		else {
 			call.resources().forEach((resource) -> this.latest.remove(resource, call));
+			this.latest.remove(call.lockValue(), call);
 		}
 		return call;
 	}

@@ -47,15 +47,15 @@ final class Pipeline {
 	static final int MAX_QUEUED = 100_000;
 
 	/**
-	 * The {@linkplain ScriptCall#work() work} at which a batch takes no more small calls,
-	 * and likewise no more large ones. Its replies are delivered together, so a server
-	 * that needed seconds for a batch would seem silent. The first batch in flight should
-	 * also fit into the socket's send buffer, because a write has no timeout and no
-	 * thread is reading yet.
+	 * The {@linkplain ScriptCall#weight() weight} at which a batch takes no more small
+	 * calls, and likewise no more large ones. Its replies are delivered together, so a
+	 * server that needed seconds for a batch would seem silent. The first batch in flight
+	 * should also fit into the socket's send buffer, because a write has no timeout and
+	 * no thread is reading yet.
 	 */
 	static final int MAX_BATCH = 256;
 
-	/** The work in flight at which no further batch is sent. */
+	/** The weight in flight at which no further batch is sent. */
 	static final int MAX_IN_FLIGHT = 8 * MAX_BATCH;
 
 	private final Deque<ScriptCall> queued = new ArrayDeque<>();
@@ -74,7 +74,7 @@ final class Pipeline {
 	/** The scripts whose source has been sent to the server. */
 	private final Set<LockScript> loaded = EnumSet.noneOf(LockScript.class);
 
-	private int workInFlight;
+	private int weightInFlight;
 
 	private long invocations;
 
@@ -110,7 +110,7 @@ final class Pipeline {
 
 	/** Return whether calls are waiting, and another batch may be sent. */
 	boolean canSend() {
-		return (hasReplays() || queueLength() > 0) && this.repeated.isEmpty() && this.workInFlight < MAX_IN_FLIGHT;
+		return (hasReplays() || queueLength() > 0) && this.repeated.isEmpty() && this.weightInFlight < MAX_IN_FLIGHT;
 	}
 
 	/** Prepare for a new connection. */
@@ -136,24 +136,24 @@ final class Pipeline {
 			advanceReleases();
 		}
 		List<Invocation> batch = new ArrayList<>();
-		int limit = this.workInFlight + MAX_BATCH;
-		while (hasReplays() && this.workInFlight < limit) {
-			this.workInFlight += this.replays.element().work();
+		int limit = this.weightInFlight + MAX_BATCH;
+		while (hasReplays() && this.weightInFlight < limit) {
+			this.weightInFlight += this.replays.element().weight();
 			batch.add(this.replays.remove());
 		}
 		List<ScriptCall> calls = new ArrayList<>();
-		while (!this.queued.isEmpty() && this.workInFlight < limit) {
+		while (!this.queued.isEmpty() && this.weightInFlight < limit) {
 			ScriptCall call = this.queued.remove();
 			if (!this.large.defer(call) && isSendable(call, rejection, outcomes)) {
-				this.workInFlight += call.work();
+				this.weightInFlight += call.weight();
 				calls.add(call);
 			}
 		}
-		limit = this.workInFlight + MAX_BATCH;
-		while (this.large.size() > 0 && !hasReplays() && this.workInFlight < limit) {
+		limit = this.weightInFlight + MAX_BATCH;
+		while (this.large.size() > 0 && !hasReplays() && this.weightInFlight < limit) {
 			ScriptCall call = this.large.remove();
 			if (isSendable(call, rejection, outcomes)) {
-				this.workInFlight += call.work();
+				this.weightInFlight += call.weight();
 				calls.add(call);
 			}
 		}
@@ -240,7 +240,7 @@ final class Pipeline {
 					return (Throwable) part;
 				}
 			}
-			this.workInFlight -= this.inFlight.remove().work();
+			this.weightInFlight -= this.inFlight.remove().weight();
 			this.receiptWritten = this.receiptWritten
 					|| (!(reply instanceof Throwable) && invocation.receiptKey() != null);
 			if (!repeatIfNecessary(invocation, reply)) {
@@ -312,7 +312,7 @@ final class Pipeline {
 		}
 		this.repeated.clear();
 		this.inFlight.clear();
-		this.workInFlight = 0;
+		this.weightInFlight = 0;
 	}
 
 	/**

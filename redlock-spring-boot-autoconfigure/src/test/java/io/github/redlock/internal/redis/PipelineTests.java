@@ -284,16 +284,15 @@ class PipelineTests {
 		assertThat(this.pipeline.canSend()).as("failed calls no longer count").isTrue();
 	}
 
+	/** A distant server needs enough resources in flight to stay busy. */
 	@ParameterizedTest
-	@CsvSource({ "1000, 10", "16, 65000" })
-	void limitsBatchAndCallsInFlightByTheirWork(int resources, int length) {
+	@CsvSource({ "1000, 0, 3, 21", "16, 65000, 3, 21", "200, 0, 13, 104" })
+	void limitsBatchAndCallsInFlightByTheirWork(int resources, int length, int perBatch, int inFlight) {
 		IntStream.range(0, 200).forEach((i) -> add(LockCommand.RELEASE, names(i + ":", resources, length)));
-		int sent = 0;
 		while (this.pipeline.canSend()) {
-			assertThat(nextBatch()).hasSize(1);
-			sent++;
+			assertThat(nextBatch()).hasSize(perBatch);
 		}
-		assertThat(sent).isBetween(2, 3);
+		assertThat(this.pipeline.queueLength()).isEqualTo(200 - inFlight);
 		this.pipeline.failAll(Vote.Failed.EXPIRED, this.outcomes);
 		assertThat(this.outcomes).hasSize(200);
 		assertThat(this.pipeline.canSend()).isFalse();
@@ -306,20 +305,30 @@ class PipelineTests {
 		add(LockCommand.RELEASE, first);
 		add(LockCommand.RELEASE, second);
 		add(LockCommand.ACQUIRE, List.of("b7", "c"));
-		add(LockCommand.EXTEND, "c");
-		add(LockCommand.EXTEND, "bystander");
+		add(LockCommand.RELEASE, "c");
+		add(LockCommand.RELEASE, "bystander");
 		assertThat(sendAll()).containsExactly(List.of("bystander"), first, second, List.of("b7", "c"), List.of("c"));
 		add(LockCommand.RELEASE, first);
-		add(LockCommand.EXTEND, "b7");
+		add(LockCommand.RELEASE, "b7");
 		assertThat(sendAll()).as("once the earlier calls have left").containsExactly(List.of("b7"), first);
+	}
+
+	@Test
+	void extensionWaitsOnlyForCallsWithItsLockValue() {
+		List<String> rival = names("a", 300, 0);
+		add(LockCommand.ACQUIRE, rival);
+		add(LockCommand.ACQUIRE, "a1");
+		add(LockCommand.EXTEND, "a1");
+		add(LockCommand.EXTEND, "a2");
+		assertThat(sendAll()).containsExactly(List.of("a2"), rival, List.of("a1"), List.of("a1"));
 	}
 
 	/** A request times out unless the oldest one makes progress. */
 	@Test
 	void largeCallsShareEachBatchWithLaterSmallCalls() {
-		IntStream.range(0, 3).forEach((i) -> add(LockCommand.RELEASE, names(i + ":", 300, 0)));
+		IntStream.range(0, 9).forEach((i) -> add(LockCommand.RELEASE, names(i + ":", 1000, 0)));
 		IntStream.range(0, 4 * Pipeline.MAX_BATCH).forEach((i) -> add(LockCommand.EXTEND, "small"));
-		for (int large : new int[] { 1, 1, 1, 0 }) {
+		for (int large : new int[] { 3, 3, 3, 0 }) {
 			List<Invocation> batch = nextBatch();
 			assertThat(batch.stream().flatMap((invocation) -> invocation.calls.stream()))
 				.hasSize(Pipeline.MAX_BATCH + large)
@@ -332,10 +341,9 @@ class PipelineTests {
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void repeatedLargeCallsStayAheadOfWaitingOnes(boolean rejected) {
-		List<String> resources = names("a", 300, 0);
-		List<LockCommand> commands = List.of(LockCommand.RELEASE_LATER, LockCommand.RELEASE_LATER, LockCommand.RELEASE);
-		commands.forEach((command) -> add(command, resources));
-		List<ScriptCall> first = List.of(nextBatch().get(0).calls.get(0), nextBatch().get(0).calls.get(0));
+		IntStream.range(0, 9).forEach((i) -> add(LockCommand.RELEASE, names("a", 1000, 0)));
+		List<ScriptCall> first = new ArrayList<>();
+		List.of(nextBatch(), nextBatch()).forEach((batch) -> batch.forEach((each) -> first.addAll(each.calls)));
 		this.pipeline.replayAll();
 		Rejection rejection = rejected
 				? Rejection.of(new Vote.Failed(FailureReason.QUARANTINED, new IllegalStateException())) : null;
@@ -343,7 +351,7 @@ class PipelineTests {
 		while (this.pipeline.canSend()) {
 			this.pipeline.nextBatch(rejection, false, this.outcomes).forEach((each) -> sent.addAll(each.calls));
 		}
-		assertThat(sent).hasSize(3).doesNotHaveDuplicates().startsWith(first.get(0), first.get(1));
+		assertThat(sent).hasSize(9).doesNotHaveDuplicates().startsWith(first.toArray(ScriptCall[]::new));
 	}
 
 	private List<List<String>> sendAll() {

@@ -52,6 +52,13 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	/** The length of a name that costs as much as one more resource. */
 	private static final int CHARACTERS_PER_WORK = 1024;
 
+	/**
+	 * A smaller number would let fewer resources share a round trip, and so starve a
+	 * distant server. With a larger one, a small call would wait longer for those in
+	 * flight.
+	 */
+	private static final int WORK_PER_WEIGHT = 10;
+
 	/** The request for a {@link LockCommand#PROBE}. */
 	public static final LockRequest NOTHING = new LockRequest(List.of(), "", Duration.ZERO, NO_TOKEN);
 
@@ -98,6 +105,11 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 
 	private static int work(List<String> resources) {
 		return resources.size() + ResourceList.of(resources).characters() / CHARACTERS_PER_WORK;
+	}
+
+	/** Return as how many requests this one counts toward a limit on their number. */
+	public int weight() {
+		return Math.max(work() / WORK_PER_WEIGHT, 1);
 	}
 
 	/** Return whether many requests like this one would noticeably delay others. */

@@ -36,12 +36,6 @@ final class Backlog {
 	 */
 	static final int MAX_ATTEMPTS = 5000;
 
-	/**
-	 * The work for which a large request counts as one attempt. A quorum then has about
-	 * ten requests with 1,000 resources each to answer, and a full backlog has fifty.
-	 */
-	private static final int WORK_PER_ATTEMPT = 10;
-
 	private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
 	private static final Logger logger = BackgroundLogger.of(Backlog.class);
@@ -66,25 +60,20 @@ final class Backlog {
 	}
 
 	void attemptSent(LockRequest request) {
-		count(request, 1);
+		counter(request.isLarge()).addAndGet(request.weight());
 	}
 
 	void attemptEnded(LockRequest request) {
-		count(request, -1);
+		counter(request.isLarge()).addAndGet(-request.weight());
 	}
 
-	private void count(LockRequest request, int change) {
-		if (request.isLarge()) {
-			this.large.addAndGet(change * (request.work() / WORK_PER_ATTEMPT));
-		}
-		else {
-			this.small.addAndGet(change);
-		}
+	private AtomicInteger counter(boolean large) {
+		return large ? this.large : this.small;
 	}
 
-	/** Return the share of either the large requests or the small ones. */
+	/** Return the total weight of either the large requests or the small ones. */
 	int size(boolean large) {
-		return (large ? this.large : this.small).get();
+		return counter(large).get();
 	}
 
 	/**

@@ -27,8 +27,8 @@ import io.github.redlock.internal.core.quorum.NodeGroup;
  * toward the limit, so a burst of them delays an attempt but does not make it fail.
  * <p>
  * {@linkplain LockRequest#isLarge() Large} requests have their own queue and their own
- * count, in which each has the weight of its work. They therefore never keep a small
- * request waiting here.
+ * count, so they never keep a small request waiting here. Each request counts by its
+ * {@linkplain LockRequest#weight() weight}.
  * <p>
  * The limit applies to pending requests rather than to attempts. Every request ends with
  * a response or a timeout, even if its attempt is abandoned, so the count cannot leak.

@@ -96,13 +96,13 @@ public final class Invocation {
 		markRepeated();
 	}
 
-	/** Return the total {@link ScriptCall#work()} of the calls. */
-	public int work() {
-		int work = 0;
+	/** Return the total {@link ScriptCall#weight()} of the calls. */
+	public int weight() {
+		int weight = 0;
 		for (ScriptCall call : this.calls) {
-			work += call.work();
+			weight += call.weight();
 		}
-		return work;
+		return weight;
 	}
 
 	/** See {@link ScriptCall#requiresReplicas()}. */

@@ -48,9 +48,24 @@ public abstract class ScriptCall {
 		return List.of();
 	}
 
-	/** See {@link io.github.redlock.internal.core.node.LockRequest#work()}. */
-	public int work() {
+	/** Return the secret lock value, or an empty string if this call has none. */
+	public String lockValue() {
+		return "";
+	}
+
+	/** Return whether this call extends a lock. */
+	public boolean isExtension() {
+		return false;
+	}
+
+	/** See {@link io.github.redlock.internal.core.node.LockRequest#weight()}. */
+	public int weight() {
 		return 1;
+	}
+
+	/** See {@link io.github.redlock.internal.core.node.LockRequest#isLarge()}. */
+	public boolean isLarge() {
+		return false;
 	}
 
 	/**
