@@ -90,7 +90,7 @@ class FencingCostIT {
 				String name = call.getMethod().getName();
 				String text = (call.getArguments().length > 0 && call.getArguments()[0] instanceof String first) ? first
 						: sql;
-				if (name.matches("execute.*|setSavepoint|rollback|commit|setAutoCommit")) {
+				if (name.matches("execute.*|setSavepoint|rollback|commit|setAutoCommit|getTransactionIsolation")) {
 					this.statements.get().add(name + " " + text);
 				}
 				Object result = call.proceed();
@@ -190,7 +190,7 @@ class FencingCostIT {
 
 		@ParameterizedTest(name = "in one transaction: {0}")
 		@CsvSource(textBlock = """
-				true,  202, 101, 206
+				true,  203, 102, 207
 				false, 300, 100, 200
 				""")
 		void batchOf100(boolean together, int h2, int postgresql, int mysql) {
@@ -200,7 +200,7 @@ class FencingCostIT {
 		@Tag("long")
 		@ParameterizedTest(name = "in one transaction: {0}")
 		@CsvSource(textBlock = """
-				true,  2011, 1001, 2015
+				true,  2012, 1002, 2016
 				false, 3000, 1000, 2000
 				""")
 		void batchOf1000(boolean together, int h2, int postgresql, int mysql) {
@@ -210,7 +210,7 @@ class FencingCostIT {
 		@ParameterizedTest(name = "{0} new resources")
 		@CsvSource(textBlock = """
 				1,   3,   1,   6
-				100, 202, 101, 205
+				100, 203, 102, 206
 				""")
 		void newResourcesInsideTransaction(int count, int h2, int postgresql, int mysql) {
 			assertAdds(select(h2, postgresql, mysql), () -> {

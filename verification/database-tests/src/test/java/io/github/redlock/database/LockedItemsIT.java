@@ -11,23 +11,29 @@ import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
 import jakarta.persistence.CascadeType;
+import jakarta.persistence.Column;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.EmbeddedId;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.OneToMany;
+import org.hibernate.SessionFactory;
+import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.Isolation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -66,6 +72,10 @@ class LockedItemsIT {
 			entities().find(Item.class, id).sold++;
 		}
 
+		Statistics statistics() {
+			return entities().getEntityManagerFactory().unwrap(SessionFactory.class).getStatistics();
+		}
+
 		List<Long> sales() {
 			return this.admin.queryForList("SELECT sold FROM item ORDER BY id", Long.class);
 		}
@@ -82,6 +92,19 @@ class LockedItemsIT {
 					}))
 				.withMessageContaining("sold");
 			assertThat(sales()).containsOnly(0L, 1L).containsOnlyOnce(1L);
+		}
+
+		/** A query for a list of IDs could lock the whole table at the second level. */
+		@ParameterizedTest
+		@CsvSource({ "READ_COMMITTED, 1", "SERIALIZABLE, 4" })
+		void flushReadsRowsTogetherOnlyBelowSerializable(Isolation isolation, int queries) {
+			with(application().properties("spring.jpa.properties.hibernate.generate_statistics=true"),
+					() -> transaction((template) -> template.setIsolationLevel(isolation.value()), () -> {
+						lockEach(this::sell);
+						statistics().clear();
+						entities().flush();
+						assertThat(statistics().getPrepareStatementCount()).isEqualTo(queries + ITEMS);
+					}));
 		}
 
 		@Test
@@ -159,6 +182,9 @@ class LockedItemsIT {
 
 		long sold;
 
+		@Column(updatable = false)
+		long memo;
+
 	}
 
 	@Nested
@@ -166,28 +192,31 @@ class LockedItemsIT {
 
 		/**
 		 * Hibernate adds the parent's key to each child, as an attribute without a value.
+		 * It does not write the first child, so the flush must not read that row either.
 		 */
 		@Test
-		void flushAcceptsChildrenOfParentWithCompositeKey() {
-			with(application().properties("spring.jpa.hibernate.ddl-auto=create")
+		void flushReadsOnlyWrittenChildrenOfParentWithCompositeKey() {
+			SpringApplicationBuilder shelves = application()
+				.properties("spring.jpa.hibernate.ddl-auto=create",
+						"spring.jpa.properties.hibernate.generate_statistics=true")
 				.initializers((GenericApplicationContext context) -> context.registerBean("shelves",
 						PersistenceManagedTypes.class,
 						() -> PersistenceManagedTypes.of(Shelf.class.getName(), Box.class.getName()),
-						(bean) -> bean.setPrimary(true))),
-					() -> inView(() -> {
-						Shelf shelf = new Shelf();
-						LongStream.rangeClosed(1, 5).forEach((id) -> {
-							Box box = new Box();
-							box.id = id;
-							shelf.boxes.add(box);
-						});
-						stock().transaction(() -> entities().persist(shelf));
-						stock().transaction(() -> lockEach((id) -> {
-							if (id > 1) {
-								shelf.boxes.get((int) id - 1).sold++;
-							}
-						}));
-					}));
+						(bean) -> bean.setPrimary(true)));
+			Shelf shelf = new Shelf();
+			for (long id = 1; id <= 5; id++) {
+				Box box = new Box();
+				box.id = id;
+				shelf.boxes.add(box);
+			}
+			with(shelves, () -> inView(() -> {
+				stock().transaction(() -> entities().persist(shelf));
+				stock().transaction(() -> lock(1, (id) -> {
+					shelf.boxes.get(0).memo++;
+					shelf.boxes.subList(1, 5).forEach((box) -> box.sold++);
+				}));
+				assertThat(statistics().getEntityLoadCount()).isEqualTo(4);
+			}));
 			assertThat(this.admin.queryForObject("SELECT SUM(sold) FROM locked_box", Long.class)).isEqualTo(4);
 		}
 
@@ -202,6 +231,13 @@ class LockedItemsIT {
 	@Nested
 	@Tag("long")
 	class MySql extends InnoDbContract implements OnDatabase.MySql {
+
+		@Test
+		void commitsIfConnectionLimitsRowsOfResult() {
+			with(application().properties("spring.datasource.hikari.data-source-properties.maxRows=2"),
+					() -> stock().transaction(() -> lockEach(this::sell)));
+			assertThat(sales()).containsOnly(1L);
+		}
 
 	}
 

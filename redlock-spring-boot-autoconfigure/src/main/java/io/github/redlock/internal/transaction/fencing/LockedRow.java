@@ -41,13 +41,21 @@ record LockedRow(Place place, String key, long token, Row state, BooleanSupplier
 				byPlace.computeIfAbsent(row.place, (place) -> new ArrayList<>()).add(row);
 			}
 		}
-		byPlace.forEach((place, expected) -> {
-			Map<String, Row> current = place.table.lockAgain(place.connection, place.schema,
-					expected.stream().map(LockedRow::key).toList());
-			if (!expected.stream().allMatch((row) -> row.state.equals(current.get(row.key)))) {
-				throw endedTooEarly();
+		byPlace.forEach(LockedRow::verify);
+	}
+
+	private static void verify(Place place, List<LockedRow> rows) {
+		Map<String, Row> current = place.table.lockAgain(place.connection, place.schema,
+				rows.stream().map(LockedRow::key).toList());
+		for (LockedRow row : rows) {
+			if (!row.state.equals(current.get(row.key))) {
+				if (rows.size() == 1) {
+					throw endedTooEarly();
+				}
+				// The connection may limit its results, as with Connector/J's maxRows.
+				verify(place, List.of(row));
 			}
-		});
+		}
 	}
 
 	private static RuntimeException endedTooEarly() {

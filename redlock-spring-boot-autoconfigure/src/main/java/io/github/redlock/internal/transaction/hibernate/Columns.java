@@ -12,6 +12,7 @@ import java.util.function.IntPredicate;
 
 import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.OneToOneType;
 
 /**
  * Finds the columns that are mapped twice. A foreign key is often both an association and
@@ -39,6 +40,12 @@ final class Columns {
 
 	static boolean isWritable(EntityPersister entity, int attribute) {
 		return entity.getPropertyInsertability()[attribute] || entity.getPropertyUpdateability()[attribute];
+	}
+
+	/** Return whether an update of an entity writes an attribute of the application. */
+	static boolean isUpdated(EntityPersister entity, int attribute) {
+		return entity.getPropertyUpdateability()[attribute] && isDeclared(entity, attribute)
+				&& !(entity.getPropertyTypes()[attribute] instanceof OneToOneType);
 	}
 
 	/** Hibernate adds an attribute of its own for the key of a parent's collection. */

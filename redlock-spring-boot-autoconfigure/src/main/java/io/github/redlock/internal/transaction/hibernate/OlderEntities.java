@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.transaction.hibernate;
 
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -131,9 +132,13 @@ final class OlderEntities {
 	/**
 	 * Read the rows of several entities that a flush is about to check one by one. Those
 	 * that match then need no statement of their own. Nothing changes for the others.
+	 * <p>
+	 * The server may scan the table for a list of IDs. At {@code SERIALIZABLE}, that
+	 * would lock other rows too, so that unrelated transactions conflict.
 	 */
 	void checkAhead() {
-		if (this.entities.size() > 1) {
+		if (this.entities.size() > 1 && this.session
+			.doReturningWork(Connection::getTransactionIsolation) < Connection.TRANSACTION_SERIALIZABLE) {
 			compare(this.entities.keySet(), RowReader.filtersOf(this.session), Purpose.WRITE, new HashMap<>());
 		}
 	}
