@@ -19,7 +19,7 @@
 		<redisson.version>4.9.0</redisson.version>
 		<shedlock.version>7.10.1</shedlock.version>
 		<!-- These options are described in README.md. -->
-		<benchmarks.only>transactions,locks,replica,cluster,contention</benchmarks.only>
+		<benchmarks.only>transactions,locks,replica,contention,interfaces</benchmarks.only>
 		<benchmarks.rows/>
 		<benchmarks.rounds>7</benchmarks.rounds>
 		<!-- Milliseconds of each implementation's warm-up, and of its turn in a round. -->

@@ -40,6 +40,9 @@ final class LockedTransactions implements AutoCloseable {
 
 	private static final Threads MANY = new Threads(16);
 
+	/** There are more than sixty comparisons, so each gets shorter turns. */
+	private static final Duration SLICE = Comparison.SLICE.dividedBy(2);
+
 	/** A large batch outlasts its slice many times over. */
 	private static final int MAX_ROUNDS_OF_LARGE_BATCH = 3;
 
@@ -153,7 +156,7 @@ final class LockedTransactions implements AutoCloseable {
 	private List<String> measure(Form form, int rounds, Report report) throws Exception {
 		Comparison<Threads> comparison = compare(form);
 		if (form.deposits() < Form.ROWS) {
-			comparison.measure(List.of(ONE, MANY), rounds);
+			comparison.measure(List.of(ONE, MANY), rounds, SLICE);
 		}
 		else {
 			comparison.measureWarm(List.of(ONE, MANY), Math.min(rounds, MAX_ROUNDS_OF_LARGE_BATCH), Duration.ZERO);
