@@ -134,7 +134,8 @@ final class OlderEntities {
 	 * that match then need no statement of their own. Nothing changes for the others.
 	 * <p>
 	 * The server may scan the table for a list of IDs. At {@code SERIALIZABLE}, that
-	 * would lock other rows too, so that unrelated transactions conflict.
+	 * would lock other rows too, so that unrelated transactions conflict. A driver that
+	 * caches the level can miss one that was set with SQL.
 	 */
 	void checkAhead() {
 		if (this.entities.size() > 1 && this.session
