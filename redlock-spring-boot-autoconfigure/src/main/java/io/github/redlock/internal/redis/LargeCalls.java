@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Queue;
 
 import io.github.redlock.internal.core.node.LockRequest;
+import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.ScriptCall;
 
 /**
@@ -19,13 +20,14 @@ import io.github.redlock.internal.redis.script.ScriptCall;
  * {@link Pipeline}'s queue. Suppose that 500 locks with 1,000 resources each are released
  * together. That takes the server several seconds, and in a single queue, the renewal of
  * an unrelated lock would wait for all of them. Each batch therefore takes its share from
- * both queues, so that neither kind of call can hold up the other.
+ * both queues, so that neither kind of call waits for the other's whole queue.
  * <p>
- * A small call never overtakes a call with which it shares a resource, so it waits here
- * too in that case. Otherwise, an acquisition could find the key that this client has
- * already released. An extension waits only for a call with its own lock value, so that a
- * rival cannot delay it. Overtaking can raise a shared fencing counter, which costs a
- * large acquisition a second round. Not thread-safe.
+ * A small acquisition, repair or release never overtakes a call with which it shares a
+ * resource, so it waits here too in that case. Otherwise, it could find the key that this
+ * client has already released. For that reason, an inspection overtakes nothing. An
+ * extension waits only for a call with its own lock value, so that a rival cannot delay
+ * it. Overtaking can raise a shared fencing counter, which costs a large acquisition a
+ * second round. Not thread-safe.
  */
 final class LargeCalls {
 
@@ -51,7 +53,7 @@ final class LargeCalls {
 
 	private boolean followsWaitingCall(ScriptCall call) {
 		return call.isExtension() ? this.latest.containsKey(call.lockValue())
-				: call.resources().stream().anyMatch(this.latest::containsKey);
+				: call.script == LockScript.INSPECT || call.resources().stream().anyMatch(this.latest::containsKey);
 	}
 
 	ScriptCall remove() {

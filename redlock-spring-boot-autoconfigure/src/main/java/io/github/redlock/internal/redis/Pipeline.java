@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Queued calls are merged into {@linkplain Invocation invocations} and sent in batches.
  * Several batches can be in flight. If an invocation must be sent again, all later
  * invocations are sent again too, so that the calls still run in their original order.
- * For example, a release must not overtake the acquisition that it undoes. Calls for
- * different resources can change their order before they are sent (see
+ * For example, a release must not overtake the acquisition that it undoes. Calls with
+ * different lock values can change their order before they are sent (see
  * {@link LargeCalls}).
  * <p>
  * If the connection is idle, a request is sent immediately. Otherwise, it joins the next
@@ -49,9 +49,9 @@ final class Pipeline {
 	/**
 	 * The {@linkplain ScriptCall#weight() weight} at which a batch takes no more small
 	 * calls, and likewise no more large ones. Its replies are delivered together, so a
-	 * server that needed seconds for a batch would seem silent. The first batch in flight
-	 * should also fit into the socket's send buffer, because a write has no timeout and
-	 * no thread is reading yet.
+	 * server that needed seconds for a batch would seem silent. A first batch of single
+	 * locks must also fit into the socket's send buffer, because a write has no timeout
+	 * and no thread is reading yet.
 	 */
 	static final int MAX_BATCH = 256;
 

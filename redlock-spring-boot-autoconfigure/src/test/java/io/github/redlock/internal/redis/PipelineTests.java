@@ -18,6 +18,8 @@ import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.core.node.VoteCallback;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
+import io.github.redlock.internal.redis.script.LockScript;
+import io.github.redlock.internal.redis.script.QueryCall;
 import io.github.redlock.internal.redis.script.ScriptCall;
 import io.github.redlock.internal.redis.script.VoteCall;
 import io.github.redlock.support.Votes;
@@ -321,6 +323,15 @@ class PipelineTests {
 		add(LockCommand.EXTEND, "a1");
 		add(LockCommand.EXTEND, "a2");
 		assertThat(sendAll()).containsExactly(List.of("a2"), rival, List.of("a1"), List.of("a1"));
+	}
+
+	@Test
+	void inspectionStaysBehindLargeRelease() {
+		add(LockCommand.RELEASE, names("a", 40, 0));
+		this.pipeline.add(new QueryCall(LockScript.PING, List.of()));
+		this.pipeline.add(new QueryCall(LockScript.INSPECT, List.of("a1")));
+		assertThat(nextBatch()).map((invocation) -> invocation.script)
+			.containsExactly(LockScript.PING, LockScript.LOCK, LockScript.INSPECT);
 	}
 
 	/** A request times out unless the oldest one makes progress. */

@@ -185,7 +185,7 @@ final class LockRepair {
 	 */
 	private void checkWhenCaughtUp(VotingRound skipped, int node, long delay) {
 		later(delay, () -> {
-			if (this.nodes.members.get(node).hasCaughtUp()) {
+			if (this.nodes.members.get(node).hasCaughtUp(skipped.request)) {
 				scheduleCheck();
 			}
 			else if (skipped.equals(latestRoundOf(node))) {

@@ -32,7 +32,8 @@ final class Backlog {
 	/**
 	 * Five times the number at which {@code AdmissionControl} makes attempts wait for a
 	 * majority, so that only a minority can reach this limit, even in a burst. Small and
-	 * large requests each have this limit, at which they take about 20 MB.
+	 * large requests each have this limit, at which they take about 20 MB with short
+	 * names.
 	 */
 	static final int MAX_ATTEMPTS = 5000;
 
@@ -88,8 +89,8 @@ final class Backlog {
 	 * load, each reply takes the backlog just below its limit, and repairs at those
 	 * moments would double the node's queue.
 	 */
-	boolean hasCaughtUp() {
-		return Math.max(size(false), size(true)) < MAX_ATTEMPTS / 2;
+	boolean hasCaughtUp(LockRequest request) {
+		return size(request.isLarge()) < MAX_ATTEMPTS / 2;
 	}
 
 	/**
