@@ -13,7 +13,6 @@ import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
 
-import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.io.ClassPathResource;
@@ -22,6 +21,14 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** The SQL for one {@link FencingTable}, in the dialect of its database. Immutable. */
 final class FencingStatements {
+
+	/**
+	 * The update count with which MySQL reports that an upsert has changed an existing
+	 * row.
+	 * @see <a href="https://dev.mysql.com/doc/refman/8.4/en/insert-on-duplicate.html">The
+	 * MySQL reference</a>
+	 */
+	static final int ROW_CHANGED = 2;
 
 	private static final String COLUMNS = " (resource_key, token, version)";
 
@@ -245,9 +252,10 @@ final class FencingStatements {
 	}
 
 	/** Return the arguments of {@link #storeIfUnchanged} on MySQL. */
-	static Object[] conditionalArguments(String key, Row expected, Row next) {
-		return new Object[] { key, next.token(), next.version(), expected.token(), expected.version(), next.version(),
-				expected.token(), expected.version(), next.version(), next.token() };
+	static Object[] conditionalArguments(String key, long token, long version, long expectedToken,
+			long expectedVersion) {
+		return new Object[] { key, token, version, expectedToken, expectedVersion, version, expectedToken,
+				expectedVersion, version, token };
 	}
 
 	/**

@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.UUID;
 
 import io.github.redlock.internal.transaction.fencing.FencingObstacle.Kind;
-import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,8 +83,8 @@ final class FencingTableCheck {
 			update(this.sql.storeUnlessStale, FencingStatements.storeArguments(this.key, TOKEN, VERSION));
 			// A changed row normally counts as 2. MariaDB's system versioning also counts
 			// the history row that it adds, so a higher count also means a change.
-			if (update(this.sql.storeIfUnchanged, FencingStatements.conditionalArguments(this.key, Row.MISSING,
-					new Row(TOKEN, VERSION))) >= FencingTable.ROW_CHANGED) {
+			if (update(this.sql.storeIfUnchanged, FencingStatements.conditionalArguments(this.key, TOKEN, VERSION, 0,
+					0)) >= FencingStatements.ROW_CHANGED) {
 				throw defect("changes rows by itself, which can hide a stale snapshot",
 						" It must have neither a BEFORE UPDATE trigger nor system versioning.");
 			}
