@@ -293,7 +293,7 @@ class FairnessTests {
 		advance(100);
 		assertThat(burst).allSatisfy((call) -> assertThat(call).isDone());
 		assertThat(burst).filteredOn((call) -> !call.isCompletedExceptionally()).hasSize(30);
-		assertThat(node.redis().longestReply()).isLessThanOrEqualTo(2);
+		assertThat(node.redis().longestReply()).as("the header and two holders, with their scores").isEqualTo(6);
 	}
 
 	@Test
