@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.transaction;
 
+import io.github.redlock.internal.transaction.common.Warnings;
 import io.github.redlock.internal.transaction.fencing.ManagedDatabase;
 import org.jspecify.annotations.Nullable;
 

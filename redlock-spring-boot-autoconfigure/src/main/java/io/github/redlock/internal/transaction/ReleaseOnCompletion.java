@@ -16,6 +16,7 @@ import io.github.redlock.LockLostException;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.LockScope.StartedRelease;
+import io.github.redlock.internal.transaction.common.TransactionLocks;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.transaction.support.TransactionSynchronization;

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.transaction;
+package io.github.redlock.internal.transaction.common;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The scopes that one blocking or reactive transaction keeps until it completes. This
  * class is thread-safe.
  */
-final class TransactionLocks {
+public final class TransactionLocks {
 
 	private final Map<Use, LockScope> kept = new LinkedHashMap<>();
 
@@ -38,7 +38,7 @@ final class TransactionLocks {
 	 * million times, and keeping all those scopes would fill the memory.
 	 * @return whether the scope was added
 	 */
-	synchronized boolean keep(LockScope scope) {
+	public synchronized boolean keep(LockScope scope) {
 		Use use = new Use(scope.locks(), scope.claim().isRead(), scope.claim().guardsCommit());
 		if (this.drained || this.kept.containsKey(use) || !scope.addReference()) {
 			return false;
@@ -50,18 +50,18 @@ final class TransactionLocks {
 	}
 
 	/** Return whether all work under one of the kept locks has ended. */
-	synchronized boolean hasOnlyKeptLock() {
+	public synchronized boolean hasOnlyKeptLock() {
 		return this.kept.values()
 			.stream()
 			.flatMap((scope) -> scope.locks().stream())
 			.anyMatch(DefaultLockHandle::isOnlyKept);
 	}
 
-	synchronized boolean isEmpty() {
+	public synchronized boolean isEmpty() {
 		return this.kept.isEmpty();
 	}
 
-	synchronized List<LockScope> scopes() {
+	public synchronized List<LockScope> scopes() {
 		return List.copyOf(this.kept.values());
 	}
 
@@ -69,7 +69,7 @@ final class TransactionLocks {
 	 * Remove and return the kept scopes, most recent first. The caller must release each
 	 * of them. No scope is kept after this call.
 	 */
-	synchronized List<LockScope> drain() {
+	public synchronized List<LockScope> drain() {
 		List<LockScope> scopes = new ArrayList<>(this.kept.values());
 		Collections.reverse(scopes);
 		this.kept.clear();
@@ -85,7 +85,7 @@ final class TransactionLocks {
 	 * @return the exception with which to roll back, or {@code null} if no such lock is
 	 * lost
 	 */
-	static @Nullable LockLostException recordRollbackIfLost(List<LockScope> scopes) {
+	public static @Nullable LockLostException recordRollbackIfLost(List<LockScope> scopes) {
 		for (LockScope scope : scopes) {
 			LockLostException loss = scope.claim().guardsCommit() ? scope.detectLoss() : null;
 			if (loss != null) {
@@ -106,12 +106,12 @@ final class TransactionLocks {
 	 * Apply {@link #recordRollbackIfLost} to the kept scopes. After an outage, each
 	 * {@code unlock()} calls this method, so it does not repeat that work.
 	 */
-	synchronized void recordLoss() {
+	public synchronized void recordLoss() {
 		this.lossRecorded = this.lossRecorded || recordRollbackIfLost(scopes()) != null;
 	}
 
 	/** Record that a transaction under the given scopes is about to commit. */
-	static void markCommitted(List<LockScope> scopes) {
+	public static void markCommitted(List<LockScope> scopes) {
 		scopes.forEach((scope) -> scope.locks().forEach(DefaultLockHandle::markCommitted));
 	}
 
@@ -123,7 +123,7 @@ final class TransactionLocks {
 	 * work. The committing transaction marks the locks of running methods separately. The
 	 * flag is never reset, so each scope is marked only once.
 	 */
-	synchronized void markKeptCommitted() {
+	public synchronized void markKeptCommitted() {
 		this.unmarked.removeIf((scope) -> {
 			boolean ended = !scope.isRunning();
 			if (ended) {

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.transaction;
+package io.github.redlock.internal.transaction.reactive;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +19,8 @@ import io.github.redlock.internal.core.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.ScopeStack;
+import io.github.redlock.internal.transaction.common.TransactionLocks;
+import io.github.redlock.internal.transaction.common.Warnings;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
@@ -187,7 +189,10 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 		this.committing = true;
 		return awaitCanceledWork().then(Mono.fromRunnable(() -> {
 			List<LockScope> scopes = this.locks.scopes();
-			GuardedTransaction.throwIfPresent(TransactionLocks.recordRollbackIfLost(scopes));
+			LockLostException loss = TransactionLocks.recordRollbackIfLost(scopes);
+			if (loss != null) {
+				throw loss;
+			}
 			if (!readOnly) {
 				TransactionLocks.markCommitted(scopes);
 				this.kept.markCommitted();

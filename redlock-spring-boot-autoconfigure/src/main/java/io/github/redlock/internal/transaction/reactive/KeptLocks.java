@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.transaction;
+package io.github.redlock.internal.transaction.reactive;
 
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -23,6 +23,7 @@ import io.github.redlock.internal.scope.BoundedWait;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.transaction.common.TransactionLocks;
 import org.jspecify.annotations.Nullable;
 import reactor.util.context.ContextView;
 

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.transaction;
+package io.github.redlock.internal.transaction.common;
 
 import java.io.Serializable;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class Warnings implements Serializable {
 	 * example because its manager is not a bean. It reports no late lock, because such a
 	 * transaction may already have committed, and be running its callbacks.
 	 */
-	static final Warnings WITHOUT_CONTEXT = new Warnings();
+	public static final Warnings WITHOUT_CONTEXT = new Warnings();
 
 	private static final long serialVersionUID = 1L;
 
@@ -62,7 +62,7 @@ public final class Warnings implements Serializable {
 	 * @param checksSnapshot whether fencing has compared row versions on MySQL. The
 	 * warning then adds which contended calls fail
 	 */
-	void lateLock(LockScope scope, @Nullable String transaction, boolean checksSnapshot) {
+	public void lateLock(LockScope scope, @Nullable String transaction, boolean checksSnapshot) {
 		// The message does not name these settings, because a hurried reader would apply
 		// them to a lock that does protect data.
 		if (equals(WITHOUT_CONTEXT) || !lateLockLogger.isWarnEnabled() || scope.claim().protectsNoData()) {
@@ -94,7 +94,7 @@ public final class Warnings implements Serializable {
 	 * Report a read-write transaction that cannot store the tokens of the given scopes.
 	 * This is logged once per manager, or once per lock name if the manager is unknown.
 	 */
-	void unfenced(List<LockScope> scopes, String manager) {
+	public void unfenced(List<LockScope> scopes, String manager) {
 		for (LockScope scope : scopes) {
 			if (scope.claim().usesFencingTable() && this.logged
 				.add("unfenced " + manager + (equals(WITHOUT_CONTEXT) ? scope.claim().options().label() : ""))) {

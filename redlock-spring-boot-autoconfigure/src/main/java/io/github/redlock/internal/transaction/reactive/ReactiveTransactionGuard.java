@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.transaction;
+package io.github.redlock.internal.transaction.reactive;
 
 import java.io.Serializable;
 import java.lang.reflect.Method;
@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 import io.github.redlock.internal.scope.ScopeStack;
+import io.github.redlock.internal.transaction.common.Warnings;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ import org.springframework.transaction.reactive.TransactionalOperator;
  * reactive transaction manager cannot access the Reactor context, so this class decorates
  * the transactional work instead. It requires Reactor.
  */
-final class ReactiveTransactionGuard {
+public final class ReactiveTransactionGuard {
 
 	/**
 	 * The invocation attribute that {@link InnerAdvice} sets when the transactional
@@ -50,7 +51,7 @@ final class ReactiveTransactionGuard {
 	}
 
 	/** Add advice on both sides of a proxy's transaction advice. */
-	static void advise(Advised proxy, PointcutAdvisor transactional, Warnings warnings) {
+	public static void advise(Advised proxy, PointcutAdvisor transactional, Warnings warnings) {
 		Pointcut pointcut = new ComposablePointcut(transactional.getPointcut()).intersection(new PublisherMethods());
 		proxy.addAdvisor(proxy.indexOf(transactional) + 1,
 				new DefaultPointcutAdvisor(pointcut, new InnerAdvice(warnings)));
@@ -58,7 +59,7 @@ final class ReactiveTransactionGuard {
 	}
 
 	/** Decorate a bean if it is Spring's own {@link TransactionalOperator}. */
-	static Object decorateOperator(Object bean, Warnings warnings) {
+	public static Object decorateOperator(Object bean, Warnings warnings) {
 		return (bean instanceof TransactionalOperator operator
 				&& bean.getClass().getPackageName().equals(TransactionalOperator.class.getPackageName()))
 						? new GuardedOperator(operator, warnings) : bean;
