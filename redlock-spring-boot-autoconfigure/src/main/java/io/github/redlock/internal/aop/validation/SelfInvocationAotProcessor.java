@@ -8,6 +8,7 @@ package io.github.redlock.internal.aop.validation;
 import java.util.function.UnaryOperator;
 
 import io.github.redlock.internal.aop.LockedBeans;
+import io.github.redlock.internal.aop.selfinvocation.SelfInvocationCheck;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.aot.BeanFactoryInitializationAotContribution;

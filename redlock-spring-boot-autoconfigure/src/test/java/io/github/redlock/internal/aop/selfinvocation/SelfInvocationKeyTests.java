@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.aop.validation;
+package io.github.redlock.internal.aop.selfinvocation;
 
 import java.lang.reflect.Method;
 import java.math.BigDecimal;

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.aop.validation;
+package io.github.redlock.internal.aop.selfinvocation;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -16,10 +16,11 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 import io.github.redlock.RedlockConfigurationException;
+import io.github.redlock.internal.aop.LifecycleMethods;
 import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.key.MethodDescription;
-import io.github.redlock.internal.aop.validation.SelfCalls.Body;
-import io.github.redlock.internal.aop.validation.SelfCalls.Call;
+import io.github.redlock.internal.aop.selfinvocation.SelfCalls.Body;
+import io.github.redlock.internal.aop.selfinvocation.SelfCalls.Call;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +49,7 @@ import org.springframework.util.ClassUtils;
  * <li>The caller is inherited from Spring or the JDK, and may never run.</li>
  * </ul>
  */
-final class SelfInvocationCheck {
+public final class SelfInvocationCheck {
 
 	static final String LOGGER_NAME = "io.github.redlock.selfinvocation";
 
@@ -71,7 +72,7 @@ final class SelfInvocationCheck {
 	private final BeanMethods methods;
 
 	/** The methods that the bean calls itself, with the locks that it may hold then. */
-	private final Map<String, Set<DeclaredLock>> reached = new HashMap<>();
+	private final Map<String, Set<KnownLock>> reached = new HashMap<>();
 
 	private final List<Bypass> bypasses = new ArrayList<>();
 
@@ -85,7 +86,7 @@ final class SelfInvocationCheck {
 	 * Check the classes of beans, and warn about the calls that may be correct.
 	 * @throws RedlockConfigurationException if a call runs without its lock
 	 */
-	static void check(Map<Class<?>, BeanDefinition> beans, UnaryOperator<String> placeholders) {
+	public static void check(Map<Class<?>, BeanDefinition> beans, UnaryOperator<String> placeholders) {
 		rejectWrongCalls(beans, placeholders).forEach((call) -> logger.warn(
 				"{} on the same object. Self-invocation bypasses the proxy, so that call acquires no lock. {}", call,
 				ACTION));
@@ -97,7 +98,8 @@ final class SelfInvocationCheck {
 	 * @return the descriptions of the calls that may be correct
 	 * @throws RedlockConfigurationException if a call runs without its lock
 	 */
-	static Set<String> rejectWrongCalls(Map<Class<?>, BeanDefinition> beans, UnaryOperator<String> placeholders) {
+	public static Set<String> rejectWrongCalls(Map<Class<?>, BeanDefinition> beans,
+			UnaryOperator<String> placeholders) {
 		Set<String> wrong = new LinkedHashSet<>();
 		Set<String> doubtful = new LinkedHashSet<>();
 		beans.forEach((type, definition) -> {
@@ -143,7 +145,7 @@ final class SelfInvocationCheck {
 				|| isInheritedFromFramework(bypass.entry) || isInheritedFromFramework(bypass.source)) {
 			return false;
 		}
-		Set<DeclaredLock> possible = new HashSet<>(bypass.held);
+		Set<KnownLock> possible = new HashSet<>(bypass.held);
 		if (!isHandler(entry)) {
 			possible.addAll(this.reached.getOrDefault(bypass.entry.id(), Set.of()));
 		}
@@ -179,7 +181,7 @@ final class SelfInvocationCheck {
 	 * @param held the locks on the way from the entry, except those with another key
 	 * @param needed that lock of the called method
 	 */
-	private record Bypass(Body entry, Body source, Set<DeclaredLock> held, DeclaredLock needed, String description) {
+	private record Bypass(Body entry, Body source, Set<KnownLock> held, KnownLock needed, String description) {
 	}
 
 	/** Follows the calls of one entry. */
@@ -202,17 +204,16 @@ final class SelfInvocationCheck {
 		 * its own
 		 * @param parameters the parameters of the entry that the body has received
 		 */
-		void follow(Body body, Body source, int sourceLine, Set<DeclaredLock> heldByCaller,
-				PassedParameters parameters) {
+		void follow(Body body, Body source, int sourceLine, Set<KnownLock> heldByCaller, PassedParameters parameters) {
 			boolean stub = body.is(Opcodes.ACC_BRIDGE) || body.name().endsWith("$default")
 					|| body.name().startsWith("access$");
 			if (!this.visited
 				.add(List.of(stub ? body.id() + source.id() + sourceLine : body.id(), heldByCaller, parameters))) {
 				return;
 			}
-			Set<DeclaredLock> held = new HashSet<>(heldByCaller);
+			Set<KnownLock> held = new HashSet<>(heldByCaller);
 			if (this.methods.locksProgrammatically(body)) {
-				held.add(DeclaredLock.PROGRAMMATIC);
+				held.add(KnownLock.PROGRAMMATIC);
 			}
 			for (Call call : body.calls()) {
 				for (Body target : this.methods.targets(call)) {
@@ -222,9 +223,9 @@ final class SelfInvocationCheck {
 			}
 		}
 
-		private void check(Body target, Body source, int line, Set<DeclaredLock> held, PassedParameters arguments) {
+		private void check(Body target, Body source, int line, Set<KnownLock> held, PassedParameters arguments) {
 			SelfInvocationCheck.this.reached.computeIfAbsent(target.id(), (id) -> new HashSet<>()).addAll(held);
-			List<DeclaredLock> missing = this.methods.locksOf(target)
+			List<KnownLock> missing = this.methods.locksOf(target)
 				.stream()
 				.filter((needed) -> held.stream()
 					.noneMatch((lock) -> lock.covers(needed) && !lock.hasOtherKey(needed, arguments)))
@@ -237,8 +238,8 @@ final class SelfInvocationCheck {
 			String description = ClassUtils.convertResourcePathToClassName(source.owner()) + "." + source.name()
 					+ ((line > 0) ? " (line " + line + ")" : "") + " calls the locked method "
 					+ new MethodDescription(this.methods.method(target).orElseThrow());
-			for (DeclaredLock needed : missing) {
-				Set<DeclaredLock> possible = new HashSet<>(held);
+			for (KnownLock needed : missing) {
+				Set<KnownLock> possible = new HashSet<>(held);
 				boolean otherKey = possible.removeIf(
 						(lock) -> lock.hasOtherKey(needed, arguments) && !lock.mayHaveEqualKey(needed, arguments));
 				SelfInvocationCheck.this.bypasses.add(new Bypass(this.entry, source, possible, needed,

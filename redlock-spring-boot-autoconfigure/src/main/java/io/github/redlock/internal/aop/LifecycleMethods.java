@@ -3,14 +3,12 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.aop.validation;
+package io.github.redlock.internal.aop;
 
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-
-import io.github.redlock.internal.aop.LockAnnotations;
 
 import org.springframework.beans.factory.Aware;
 import org.springframework.beans.factory.DisposableBean;
@@ -27,7 +25,7 @@ import org.springframework.util.ObjectUtils;
  * Detects lifecycle and injection methods. The container calls these methods on the
  * target object instead of its proxy, so a lock annotation on them would have no effect.
  */
-final class LifecycleMethods {
+public final class LifecycleMethods {
 
 	private static final List<String> INITIALIZERS = List.of("jakarta.annotation.PostConstruct",
 			"javax.annotation.PostConstruct", "org.springframework.beans.factory.annotation.Autowired",
@@ -47,7 +45,7 @@ final class LifecycleMethods {
 	 * @return the reason, or an empty {@code Optional} if the container does not call the
 	 * method
 	 */
-	static Optional<String> reason(Method method, Class<?> type, BeanDefinition definition) {
+	public static Optional<String> reason(Method method, Class<?> type, BeanDefinition definition) {
 		MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
 		return Stream.concat(INITIALIZERS.stream(), DESTROYERS.stream())
 			.filter(annotations::isPresent)
@@ -59,7 +57,7 @@ final class LifecycleMethods {
 	}
 
 	/** Return whether the container calls a method while it creates the bean. */
-	static boolean isInitializer(Method method, Class<?> type, BeanDefinition definition) {
+	public static boolean isInitializer(Method method, Class<?> type, BeanDefinition definition) {
 		return INITIALIZERS.stream().anyMatch(MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)::isPresent)
 				|| callback(method, type).filter(InitializingBean.class::equals).isPresent()
 				|| (definition instanceof AbstractBeanDefinition known

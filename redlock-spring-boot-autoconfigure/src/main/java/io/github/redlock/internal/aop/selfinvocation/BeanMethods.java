@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.aop.validation;
+package io.github.redlock.internal.aop.selfinvocation;
 
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 
 import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.key.AnnotatedMethod;
-import io.github.redlock.internal.aop.validation.SelfCalls.Body;
-import io.github.redlock.internal.aop.validation.SelfCalls.Call;
+import io.github.redlock.internal.aop.selfinvocation.SelfCalls.Body;
+import io.github.redlock.internal.aop.selfinvocation.SelfCalls.Call;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +50,7 @@ final class BeanMethods {
 
 	private final Map<String, List<Body>> anonymousClasses = new HashMap<>();
 
-	private final Map<String, Set<DeclaredLock>> locks = new HashMap<>();
+	private final Map<String, Set<KnownLock>> locks = new HashMap<>();
 
 	BeanMethods(Class<?> beanClass, UnaryOperator<String> placeholders) {
 		this.beanClass = beanClass;
@@ -133,7 +133,7 @@ final class BeanMethods {
 	/**
 	 * Return the locks that the proxy acquires. A default name is that of the override.
 	 */
-	Set<DeclaredLock> locksOf(Body body) {
+	Set<KnownLock> locksOf(Body body) {
 		Method method = this.methods.get(body.id());
 		if (method == null || body.isGenerated() || body.is(Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC)) {
 			return Set.of();
@@ -142,7 +142,7 @@ final class BeanMethods {
 				(id) -> LockAnnotations
 					.findEffective(method, isOverridden(body) ? method.getDeclaringClass() : this.beanClass)
 					.stream()
-					.flatMap((annotation) -> DeclaredLock.of(annotation.synthesize(),
+					.flatMap((annotation) -> KnownLock.of(annotation.synthesize(),
 							AnnotatedMethod.of(annotation, ClassUtils.getMostSpecificMethod(method, this.beanClass),
 									this.beanClass),
 							this.placeholders))

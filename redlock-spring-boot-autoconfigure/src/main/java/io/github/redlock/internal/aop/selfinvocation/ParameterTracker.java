@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.aop.validation;
+package io.github.redlock.internal.aop.selfinvocation;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +22,7 @@ import org.springframework.asm.Opcodes;
 import org.springframework.asm.SpringAsmInfo;
 import org.springframework.asm.Type;
 
-import static io.github.redlock.internal.aop.validation.PassedParameters.UNKNOWN;
+import static io.github.redlock.internal.aop.selfinvocation.PassedParameters.UNKNOWN;
 
 /**
  * Finds the {@link PassedParameters} of the calls in one method, by following the top of

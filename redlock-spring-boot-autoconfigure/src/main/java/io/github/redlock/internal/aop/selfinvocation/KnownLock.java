@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.aop.validation;
+package io.github.redlock.internal.aop.selfinvocation;
 
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -24,28 +24,28 @@ import io.github.redlock.internal.client.DefaultRedlockBuilder;
  * @param parameter the index of the parameter that is the whole key and names one
  * resource, or {@link PassedParameters#UNKNOWN}
  */
-record DeclaredLock(KnownText nodeSet, String name, KnownText resource, LockMode mode, int parameter) {
+record KnownLock(KnownText nodeSet, String name, KnownText resource, LockMode mode, int parameter) {
 
 	/** A lock that code acquires without an annotation, and that can be any lock. */
-	static final DeclaredLock PROGRAMMATIC = new DeclaredLock(KnownText.NOTHING, "", KnownText.NOTHING,
-			LockMode.EXCLUSIVE, PassedParameters.UNKNOWN);
+	static final KnownLock PROGRAMMATIC = new KnownLock(KnownText.NOTHING, "", KnownText.NOTHING, LockMode.EXCLUSIVE,
+			PassedParameters.UNKNOWN);
 
 	/** Return one lock for each key of an annotation. */
-	static Stream<DeclaredLock> of(DistributedLock annotation, AnnotatedMethod method,
+	static Stream<KnownLock> of(DistributedLock annotation, AnnotatedMethod method,
 			UnaryOperator<String> placeholders) {
 		String set = placeholders.apply(annotation.redlock());
 		KnownText nodeSet = KnownText.of(set.equals(DefaultRedlockBuilder.DEFAULT_NAME) ? "" : set);
 		String name = placeholders.apply(annotation.name());
 		if (annotation.key().length == 0) {
 			String resource = name.isEmpty() ? method.description().qualifiedName() : name;
-			return Stream.of(new DeclaredLock(nodeSet, resource, KnownText.of(resource), annotation.mode(),
+			return Stream.of(new KnownLock(nodeSet, resource, KnownText.of(resource), annotation.mode(),
 					PassedParameters.UNKNOWN));
 		}
 		KnownText prefix = KnownText.of(name.isEmpty() ? "" : name + ":");
 		return Stream.of(annotation.key())
 			.map(placeholders)
-			.map((key) -> new DeclaredLock(nodeSet, name.isEmpty() ? key : name,
-					prefix.followedBy(KnownText.ofKey(key)), annotation.mode(), parameter(annotation, key, method)));
+			.map((key) -> new KnownLock(nodeSet, name.isEmpty() ? key : name, prefix.followedBy(KnownText.ofKey(key)),
+					annotation.mode(), parameter(annotation, key, method)));
 	}
 
 	/**
@@ -60,13 +60,13 @@ record DeclaredLock(KnownText nodeSet, String name, KnownText resource, LockMode
 	}
 
 	/** Return whether the holder of this lock can be the holder of the needed one. */
-	boolean mayCover(DeclaredLock needed) {
+	boolean mayCover(KnownLock needed) {
 		return this.nodeSet.mayEqual(needed.nodeSet) && this.resource.mayEqual(needed.resource)
 				&& (this.mode == LockMode.EXCLUSIVE || this.mode == needed.mode);
 	}
 
 	/** Return whether this lock may cover the needed one, and is also declared alike. */
-	boolean covers(DeclaredLock needed) {
+	boolean covers(KnownLock needed) {
 		return mayCover(needed) && this.name.equals(needed.name) && this.nodeSet.equals(needed.nodeSet);
 	}
 
@@ -75,7 +75,7 @@ record DeclaredLock(KnownText nodeSet, String name, KnownText resource, LockMode
 	 * method than its own key.
 	 * @param arguments what this lock's method passes to that of the needed lock
 	 */
-	boolean hasOtherKey(DeclaredLock needed, PassedParameters arguments) {
+	boolean hasOtherKey(KnownLock needed, PassedParameters arguments) {
 		int passed = arguments.sourceOf(needed.parameter);
 		return covers(needed) && this.parameter != PassedParameters.UNKNOWN && passed != PassedParameters.UNKNOWN
 				&& passed != this.parameter;
@@ -85,7 +85,7 @@ record DeclaredLock(KnownText nodeSet, String name, KnownText resource, LockMode
 	 * Return whether a call that {@linkplain #hasOtherKey has another key} may run only
 	 * if both keys are equal.
 	 */
-	boolean mayHaveEqualKey(DeclaredLock needed, PassedParameters arguments) {
+	boolean mayHaveEqualKey(KnownLock needed, PassedParameters arguments) {
 		return arguments.compared().contains(Set.of(this.parameter, arguments.sourceOf(needed.parameter)));
 	}
 
