@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.aop.validation;
+package io.github.redlock.internal.boot.fencing;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

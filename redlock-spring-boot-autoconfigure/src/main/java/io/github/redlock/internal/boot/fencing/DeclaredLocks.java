@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.internal.boot;
+package io.github.redlock.internal.boot.fencing;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -22,6 +22,8 @@ import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.LockedBeans;
 import io.github.redlock.internal.aop.ResultKind;
 import io.github.redlock.internal.aop.key.MethodDescription;
+import io.github.redlock.internal.boot.DestructionOrder;
+import io.github.redlock.internal.boot.RedlockFactory;
 import io.github.redlock.internal.client.Proxies;
 import org.jspecify.annotations.Nullable;
 
