@@ -125,18 +125,26 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 	}
 
 	/**
-	 * Evaluate the key for a call. A collection or array produces one key per distinct
-	 * element.
+	 * Evaluate the key for a call, and add it to the resources of that call. A collection
+	 * or array produces one key per element.
 	 * @throws IllegalArgumentException if the evaluation fails, if a key is null, blank,
 	 * too long or of an unsupported type, or if there are too many keys
 	 */
-	public List<String> evaluate(MethodInvocation invocation, BeanFactory beanFactory) {
+	public void evaluate(MethodInvocation invocation, BeanFactory beanFactory, DistinctResources resources) {
 		StandardEvaluationContext context = this.expression.context(invocation, beanFactory);
 		context.setTypeConverter(new KeyTypeConverter());
 		try {
 			Object value = value(this.expression.node(), new ExpressionState(context));
 			Iterator<?> elements = elements(value);
-			return (elements != null) ? keys(elements) : List.of(key(value));
+			if (elements == null) {
+				add(key(value), resources);
+			}
+			else if (!elements.hasNext()) {
+				throw new InvalidKeyException("an empty collection");
+			}
+			else {
+				elements.forEachRemaining((element) -> add(key(element), resources));
+			}
 		}
 		catch (InvalidKeyException ex) {
 			throw this.expression.invalidResult(ex.getMessage());
@@ -158,17 +166,10 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 		return IntStream.range(0, Array.getLength(value)).mapToObj((i) -> Array.get(value, i)).iterator();
 	}
 
-	private List<String> keys(Iterator<?> elements) {
-		if (!elements.hasNext()) {
-			throw new InvalidKeyException("an empty collection");
-		}
-		DistinctResources keys = new DistinctResources();
-		while (elements.hasNext()) {
-			keys.add(key(elements.next())).ifPresent((violation) -> {
-				throw new InvalidKeyException("a collection that " + violation.describe());
-			});
-		}
-		return keys.toList();
+	private static void add(String key, DistinctResources resources) {
+		resources.add(key).ifPresent((violation) -> {
+			throw new InvalidKeyException("too many keys: the call " + violation.describe());
+		});
 	}
 
 	private String key(@Nullable Object value) {

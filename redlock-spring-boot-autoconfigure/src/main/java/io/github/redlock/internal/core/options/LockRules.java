@@ -220,7 +220,7 @@ public final class LockRules {
 			requireElement(resources.iterator().next());
 			return ResourceList.of(resources);
 		}
-		DistinctResources distinct = new DistinctResources();
+		DistinctResources distinct = new DistinctResources("");
 		for (String resource : resources) {
 			requireElement(resource);
 			distinct.add(resource).ifPresent((violation) -> {
@@ -230,7 +230,8 @@ public final class LockRules {
 		return distinct.toList();
 	}
 
-	private static void requireElement(@Nullable String resource) {
+	/** Check one of the resources of a call. */
+	public static void requireElement(@Nullable String resource) {
 		Optional<Violation> violation = resource(resource);
 		if (violation.isPresent()) {
 			throw violation.get().exception("one of the resources", resource);
@@ -291,12 +292,23 @@ public final class LockRules {
 
 		private final Set<String> names = new LinkedHashSet<>();
 
+		private final String prefix;
+
 		private long length;
+
+		/**
+		 * Create an instance.
+		 * @param prefix precedes each name. It is added last, so that the names of a
+		 * rejected call are not copied
+		 */
+		public DistinctResources(String prefix) {
+			this.prefix = prefix;
+		}
 
 		/** Add a name, and return a violation if the call has become too large. */
 		public Optional<Violation> add(String name) {
 			if (this.names.add(name)) {
-				this.length += name.length();
+				this.length += this.prefix.length() + name.length();
 			}
 			if (this.names.size() > MAX_RESOURCES) {
 				return tooLarge(this.names.size() + " names", MAX_RESOURCES);
@@ -312,7 +324,8 @@ public final class LockRules {
 
 		/** Return the names in the order in which they were first added. */
 		public List<String> toList() {
-			return ResourceList.of(this.names);
+			return ResourceList
+				.of(this.prefix.isEmpty() ? this.names : this.names.stream().map(this.prefix::concat).toList());
 		}
 
 	}

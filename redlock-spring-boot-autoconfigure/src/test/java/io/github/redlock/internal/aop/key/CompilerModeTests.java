@@ -9,6 +9,7 @@ import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
+import io.github.redlock.internal.core.options.LockRules.DistinctResources;
 import io.github.redlock.support.Jvm;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,11 @@ class CompilerModeTests {
 			LockKeyExpression key = LockKeyExpression.parse("#p0 + 1",
 					new AnnotatedMethod(method, method, new MethodDescription(method)), null);
 			DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
-			MethodInterceptor evaluation = (invocation) -> key.evaluate(invocation, beans);
+			MethodInterceptor evaluation = (invocation) -> {
+				DistinctResources resources = new DistinctResources("");
+				key.evaluate(invocation, beans, resources);
+				return resources.toList();
+			};
 			Additions additions = ProxyFactory.getProxy(Additions.class, evaluation);
 			// SpEL compiles an expression after 100 evaluations.
 			for (int i = 0; i < 300; i++) {
