@@ -88,7 +88,7 @@ public sealed class RedlockEndpoint {
 	@ReadOperation
 	public @Nullable LocksDescription resource(@Selector String set, String resource) {
 		return describe(set, (redlock) -> redlock.inspect(resource).stream().toList(),
-				client(set).map((client) -> describe(client.inspectNodes(resource))).orElse(null));
+				() -> client(set).map((client) -> describe(client.inspectNodes(resource))).orElse(null));
 	}
 
 	Optional<DefaultRedlock> client(String set) {
@@ -108,18 +108,22 @@ public sealed class RedlockEndpoint {
 	public @Nullable LocksDescription locks(@Selector String set, @Selector String view,
 			@org.springframework.lang.Nullable String prefix) {
 		String start = (prefix != null) ? prefix : "";
-		return view.equals("locks") ? describe(set, (redlock) -> redlock.findLocks(start, MAX_LOCKS + 1), null) : null;
+		return view.equals("locks") ? describe(set, (redlock) -> redlock.findLocks(start, MAX_LOCKS + 1), () -> null)
+				: null;
 	}
 
 	private @Nullable LocksDescription describe(String set, Function<Redlock, List<LockInfo>> query,
-			@Nullable List<KeyDescription> nodes) {
+			Supplier<@Nullable List<KeyDescription>> states) {
+		Redlock redlock = this.sets.get().get(set);
+		if (redlock == null) {
+			return null;
+		}
+		List<KeyDescription> nodes = null;
 		try {
-			return Optional.ofNullable(this.sets.get().get(set))
-				.map(query)
-				.map((locks) -> new LocksDescription(
-						locks.stream().limit(MAX_LOCKS).map(LockInfoDescription::of).toList(), locks.size() > MAX_LOCKS,
-						null, nodes))
-				.orElse(null);
+			nodes = states.get();
+			List<LockInfo> locks = query.apply(redlock);
+			return new LocksDescription(locks.stream().limit(MAX_LOCKS).map(LockInfoDescription::of).toList(),
+					locks.size() > MAX_LOCKS, null, nodes);
 		}
 		catch (RedlockException ex) {
 			return new LocksDescription(null, false, ex.getMessage(), nodes);

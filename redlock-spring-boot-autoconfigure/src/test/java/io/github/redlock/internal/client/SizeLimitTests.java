@@ -99,7 +99,7 @@ class SizeLimitTests {
 		try (InMemoryLocks locks = InMemoryLocks.create()) {
 			DefaultRedlock client = (DefaultRedlock) locks.getRedlock();
 			assertThat(client.inspectNodes(LONGEST)).hasSize(3);
-			assertThat(client.inspectNodes(TOO_LONG)).isEmpty();
+			assertThatIllegalArgumentException().isThrownBy(() -> client.inspectNodes(TOO_LONG));
 			RedlockEndpoint.Unrestricted endpoint = new RedlockEndpoint.Unrestricted(() -> Map.of("set", client));
 			List<Runnable> requests = List.of(() -> endpoint.resource("set", TOO_LONG),
 					() -> endpoint.locks("set", "locks", TOO_LONG), () -> endpoint.free("set", TOO_LONG));
