@@ -50,13 +50,19 @@ public record ScopeStack(List<LockScope> scopes) {
 	 * given.
 	 */
 	public void assertLocked(List<String> expected) {
-		List<DefaultLockHandle> held = locks();
 		if (!covers(expected)) {
 			throw new IllegalStateException(
 					"Expected a lock on " + MessageValues.format(expected) + ", but the caller holds "
-							+ MessageValues.format(held.stream().flatMap((lock) -> lock.resources().stream()).toList())
+							+ MessageValues
+								.format(locks().stream().flatMap((lock) -> lock.resources().stream()).toList())
 							+ ". Self-invocation may have bypassed the proxy");
 		}
+		assertValid(expected);
+	}
+
+	/** Check the locks of resources that this stack {@link #covers}. */
+	void assertValid(List<String> expected) {
+		List<DefaultLockHandle> held = locks();
 		List<DefaultLockHandle> covering = expected.isEmpty() ? held.subList(0, 1)
 				: held.stream().filter((lock) -> expected.stream().anyMatch(lock.resources()::contains)).toList();
 		for (LockHandle lock : covering) {
