@@ -10,23 +10,15 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.CharBuffer;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 
 import com.sun.management.ThreadMXBean;
 import io.github.redlock.CurrentLock;
-import io.github.redlock.Redlock;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.ScheduledLock;
-import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
-import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LazyList;
 import org.junit.jupiter.api.Test;
-
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -36,14 +28,7 @@ class KeySizeTests {
 
 	private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-	private final ApplicationContextRunner runner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(DistributedLockAutoConfiguration.class, AopAutoConfiguration.class))
-		.withBean(Redlock.class, new FakeCluster(1)::client)
-		.withBean(Service.class);
-
-	private void with(Consumer<Service> test) {
-		this.runner.run((context) -> test.accept(context.getBean(Service.class)));
-	}
+	private final LockedService<Service> application = new LockedService<>(Service.class);
 
 	/** Measure the second call, because the first one loads classes. */
 	private static void assertRejectedCheaply(Function<Object, List<String>> method, Object key, String problem) {
@@ -56,7 +41,7 @@ class KeySizeTests {
 	@Test
 	void rejectsLongTextInEachFormWithoutCopyingIt() {
 		String text = "x".repeat(5_000_000);
-		with((service) -> {
+		this.application.run((service) -> {
 			for (Object key : List.of(text, CharBuffer.wrap(text), new Pair("a", new Pair(text, "b")))) {
 				assertRejectedCheaply(service::named, key, "at most 65536");
 				assertRejectedCheaply(service::named, List.of("a", key), "at most 65536");
@@ -68,7 +53,7 @@ class KeySizeTests {
 	@Test
 	void nameCountsTowardLength() {
 		String longest = "x".repeat(65_536 - "item:".length());
-		with((service) -> {
+		this.application.run((service) -> {
 			assertThat(service.named(longest)).containsExactly("item:" + longest);
 			assertThatIllegalArgumentException().isThrownBy(() -> service.named(longest + "x"))
 				.withMessageContaining("65537 characters");
@@ -77,23 +62,25 @@ class KeySizeTests {
 
 	@Test
 	void rejectsLongNameAtStartup() {
-		this.runner.withBean(Job.class)
+		this.application.runner()
+			.withBean(Job.class)
 			.withPropertyValues("job=" + "x".repeat(65_537))
 			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("65537 characters"));
-		this.runner.withBean(Job.class)
+		this.application.runner()
+			.withBean(Job.class)
 			.withPropertyValues("job=report")
 			.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	@Test
 	void methodCanReduceLongTextToKey() {
-		with((service) -> assertThat(service.digest("x".repeat(1_000_000))).containsExactly("1000000"));
+		this.application.run((service) -> assertThat(service.digest("x".repeat(1_000_000))).containsExactly("1000000"));
 	}
 
 	@Test
 	void readsHugeCollectionOnlyUpToLimit() {
 		LazyList<Integer> ids = new LazyList<>(2_000_000, (i) -> i);
-		with((service) -> assertThatIllegalArgumentException().isThrownBy(() -> service.named(ids))
+		this.application.run((service) -> assertThatIllegalArgumentException().isThrownBy(() -> service.named(ids))
 			.withMessageContainingAll("Service.named", "at most 1000", "in batches"));
 		assertThat(ids.reads()).isEqualTo(1001);
 	}
@@ -101,7 +88,7 @@ class KeySizeTests {
 	@Test
 	void rejectsHugeArrayWithoutCopyingIt() {
 		long[] ids = LongStream.range(0, 1_000_000).toArray();
-		with((service) -> {
+		this.application.run((service) -> {
 			assertRejectedCheaply(service::named, ids, "at most 1000");
 			assertRejectedCheaply(service::named, LongStream.of(ids).boxed().toArray(), "at most 1000");
 		});
@@ -110,13 +97,13 @@ class KeySizeTests {
 	@Test
 	void rejectsManyLongKeysWithoutCopyingThem() {
 		List<String> keys = LongStream.range(0, 100).mapToObj((i) -> "x".repeat(50_000) + i).toList();
-		with((service) -> assertRejectedCheaply(service::named, keys, "at most 1048576"));
+		this.application.run((service) -> assertRejectedCheaply(service::named, keys, "at most 1048576"));
 	}
 
 	@Test
 	void countsDistinctKeysOfAllExpressions() {
 		List<Integer> repeated = new LazyList<>(5000, (i) -> i % 1000);
-		with((service) -> {
+		this.application.run((service) -> {
 			assertThat(service.two(repeated, 999)).hasSize(1000);
 			assertThatIllegalArgumentException().isThrownBy(() -> service.two(repeated, 1000))
 				.withMessageContaining("at most 1000");
@@ -126,7 +113,7 @@ class KeySizeTests {
 	@Test
 	void rejectsHugeNumberWithoutWritingItOut() {
 		BigInteger huge = BigInteger.TEN.pow(20_000);
-		with((service) -> {
+		this.application.run((service) -> {
 			for (Object key : List.of(huge, huge.negate(), new BigDecimal(huge, 20_000), new Pair(1, huge),
 					BigInteger.TEN.pow(1000), new BigDecimal("1E+1000"), new BigDecimal("1E-1001"),
 					new BigDecimal(BigInteger.ONE, Integer.MIN_VALUE))) {
@@ -138,7 +125,7 @@ class KeySizeTests {
 	@Test
 	void acceptsLongestNumbers() {
 		String nines = "9".repeat(1000);
-		with((service) -> {
+		this.application.run((service) -> {
 			for (String text : List.of(nines, "-" + nines, "0." + nines, "1" + "0".repeat(999))) {
 				assertThat(service.named(new BigDecimal(text))).containsExactly("item:" + text);
 			}

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.docs;
+package com.example.inventory;
 
 import java.time.Duration;
 import java.util.List;

@@ -3,12 +3,12 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 
-package io.github.redlock.docs;
+package com.example.inventory;
 
 import io.github.redlock.LockContentionException;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.annotation.DistributedLock;
-import io.github.redlock.docs.OrderControllerTests.OrderController;
+import com.example.inventory.OrderControllerTests.OrderController;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
