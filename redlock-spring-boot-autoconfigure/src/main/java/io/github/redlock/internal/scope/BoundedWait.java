@@ -57,12 +57,11 @@ public final class BoundedWait {
 		if (error.getReason() != Reason.HELD) {
 			return error;
 		}
-		return LockNotAcquiredException
-			.of(error.getResources(), error.getReason(), error.getAttempts(), error.getMessage()
-					+ ". Inside a transaction, a caller waits for at most one TTL, because transactions"
-					+ " keep their locks and can deadlock. Acquire the locks before the transaction or in a fixed"
-					+ " order, or set a wait time. Set releaseAfterTransaction and fenced to false only for a lock that"
-					+ " protects no data in the database", error.getOwner().orElse(null), error.getCause());
+		return LockNotAcquiredException.of(error.getResources(), error.getReason(), error.getAttempts(),
+				error.getMessage() + ". Inside a transaction, a caller waits for at most one TTL, because transactions"
+						+ " keep their locks and can deadlock. Acquire the locks before the transaction or in a fixed"
+						+ " order, or set a wait time. " + LockClaim.NO_DATA_ADVICE,
+				error.getOwner().orElse(null), error.getCause());
 	}
 
 }

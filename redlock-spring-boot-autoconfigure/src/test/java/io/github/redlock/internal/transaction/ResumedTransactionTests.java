@@ -104,7 +104,7 @@ class ResumedTransactionTests {
 		this.lock.unlock();
 		assertThatIllegalStateException().isThrownBy(this::commit)
 			.withMessageContainingAll("Do not retry", "before the transaction begins", "in the same transaction",
-					"fenced = false");
+					"both fenced and releaseAfterTransaction");
 		assertThat(bookings()).containsExactly("helper");
 	}
 

@@ -44,8 +44,8 @@ final class ReactiveLockCheck {
 				"it is reactive or suspending, so the JDBC and JPA transactions of its work would not be fenced or rolled"
 						+ " back after a lost lock, and could lose updates",
 				"Move the lock annotation and @Transactional to a blocking method of another bean, and call that method in"
-						+ " withContext(Dispatchers.IO) or on Schedulers.boundedElastic(). If the lock protects no JDBC or"
-						+ " JPA data, set fenced = false (see Asynchronous and reactive code in the reference documentation)");
+						+ " withContext(Dispatchers.IO) or on Schedulers.boundedElastic(). If the work runs no JDBC or"
+						+ " JPA transaction, set fenced = false (see Asynchronous and reactive code in the reference documentation)");
 	}
 
 }
