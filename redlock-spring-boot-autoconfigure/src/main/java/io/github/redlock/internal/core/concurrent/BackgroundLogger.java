@@ -28,8 +28,8 @@ import org.slf4j.helpers.MessageFormatter;
 public final class BackgroundLogger extends LegacyAbstractLogger {
 
 	/** The end of a message about an error that the library does not expect. */
-	public static final String REPORT_BUG = ". Report a bug with the stack trace, unless the JVM has run out of memory"
-			+ " or threads";
+	public static final String REPORT_BUG = ". If the JVM has run out of memory or threads, restart this instance."
+			+ " Otherwise, report a bug with the stack trace";
 
 	private static final long serialVersionUID = 1L;
 

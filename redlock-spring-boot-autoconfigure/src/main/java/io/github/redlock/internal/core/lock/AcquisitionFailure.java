@@ -34,7 +34,8 @@ record AcquisitionFailure(Reason reason, String detail, @Nullable String owner, 
 			"no quorum of nodes is available" + CHECK_NODES);
 
 	static final AcquisitionFailure OVERLOADED = new AcquisitionFailure(Reason.NO_QUORUM,
-			"the nodes are overloaded with requests from this instance. Limit the number of concurrent calls, or lock fewer resources in each");
+			"the nodes are overloaded with requests from this instance. Limit the number of concurrent calls,"
+					+ " or lock fewer resources in each without adding concurrent calls");
 
 	static final AcquisitionFailure GRANTED_TOO_LATE = new AcquisitionFailure(Reason.EXPIRED,
 			"a quorum granted it only after its validity had ended. Use a longer TTL");

@@ -27,8 +27,9 @@ final class ReplicaWarnings {
 	private static final String CATCHING_UP = "no replica has caught up with the master yet, so a failover can lose held locks";
 
 	private static final String HIDDEN = "INFO does not describe its replicas, so a failover can lose held locks"
-			+ " (set wait-for-replicas to the number of replicas, or to 0 if there are none or the service has no WAIT command;"
-			+ " ignore this during an atomic slot migration, whose connections Redis 8.8 counts as replicas)";
+			+ " (set redlock.wait-for-replicas to the number of replicas, or wait-for-replicas in this node's entry if the nodes differ."
+			+ " The node is then unavailable while a replica is down. Set it to 0 if there are none or the service has no WAIT command."
+			+ " Ignore this during an atomic slot migration, whose connections Redis 8.8 counts as replicas)";
 
 	private static final Logger logger = BackgroundLogger.of(ReplicaWarnings.class);
 

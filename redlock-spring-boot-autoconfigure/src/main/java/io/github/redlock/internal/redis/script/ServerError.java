@@ -58,7 +58,7 @@ public enum ServerError {
 
 	TRYAGAIN("TRYAGAIN|ASK \\d+", false,
 			"the hash slot of the resource is being moved to another shard; retry, and if this lasts, complete the resharding"
-					+ " (if it was interrupted, run redis-cli --cluster fix)"),
+					+ " (if it was interrupted, run redis-cli --cluster fix <host>:<port>)"),
 
 	MOVED("MOVED", false, "the server belongs to a Redis Cluster; configure the node with cluster.nodes"),
 

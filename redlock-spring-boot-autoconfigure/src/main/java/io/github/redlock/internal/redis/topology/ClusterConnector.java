@@ -153,9 +153,10 @@ public final class ClusterConnector {
 	}
 
 	private static ConnectionFailure otherCluster(Address address) {
-		return new ConnectionFailure(
-				"server " + address + " now belongs to another cluster; wait for the failover, or restore the shard",
-				null);
+		return new ConnectionFailure("server " + address
+				+ " now belongs to another cluster; stop that server, and restart the shard's own server with"
+				+ " its data. The replicas may have lost their locks, so wait for the longest TTL before you promote one"
+				+ " with CLUSTER FAILOVER FORCE", null);
 	}
 
 	private Stream<Address> candidates(ConnectionSource settings) {

@@ -79,7 +79,7 @@ public final class SentinelAgreement {
 		String all = String.join("; ", answers);
 		String disagreement = "at least " + required + " of " + sentinels.size()
 				+ " Sentinels must name the same master, without a tie (" + all
-				+ "); restore those that fail or disagree, and remove former ones from sentinel.nodes";
+				+ "); restore those that fail or disagree, and remove only decommissioned Sentinels from sentinel.nodes";
 		throw new ConnectionFailure((sentinels.size() == 1) ? all : disagreement, null);
 	}
 

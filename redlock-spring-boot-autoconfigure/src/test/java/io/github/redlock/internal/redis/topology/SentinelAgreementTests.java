@@ -79,7 +79,7 @@ class SentinelAgreementTests {
 		assertThatExceptionOfType(ConnectionFailure.class).isThrownBy(() -> find("a-b", null))
 			.withMessage("at least 2 of 3 Sentinels must name the same master, without a tie (Sentinel s:0 names"
 					+ " 127.0.0.1:97; Sentinel s:1: cannot connect: connection refused; Sentinel s:2 names 127.0.0.1:98)"
-					+ "; restore those that fail or disagree, and remove former ones from sentinel.nodes");
+					+ "; restore those that fail or disagree, and remove only decommissioned Sentinels from sentinel.nodes");
 	}
 
 	@Test
