@@ -57,10 +57,10 @@ public final class BoundedWait {
 		if (error.getReason() != Reason.HELD) {
 			return error;
 		}
-		return LockNotAcquiredException.of(error.getResources(), error.getReason(), error.getAttempts(),
-				error.getMessage() + ". Inside a transaction, a caller waits for at most one TTL, because transactions"
-						+ " keep their locks and can deadlock. Acquire the locks before the transaction or in a fixed"
-						+ " order, or set a wait time. " + LockClaim.NO_DATA_ADVICE,
+		return LockNotAcquiredException.of(error.getResources(), error.getReason(), error.getAttempts(), error
+			.getMessage() + ". Inside a transaction, a caller waits for at most one TTL, because transactions"
+				+ " keep their locks and can deadlock. Acquire the locks in a fixed order, or all in one call before"
+				+ " the transaction. If the holder is merely slow, set a wait time. " + LockClaim.NO_DATA_ADVICE,
 				error.getOwner().orElse(null), error.getCause());
 	}
 

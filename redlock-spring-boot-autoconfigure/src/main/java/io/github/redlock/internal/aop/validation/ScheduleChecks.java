@@ -70,8 +70,8 @@ public final class ScheduleChecks {
 				.warn("{} combines @Scheduled with a plain @DistributedLock, so each instance can run the task in turn."
 						+ " Use @ScheduledLock with a name of its own to run it on only one instance at each scheduled time."
 						+ " Keep @DistributedLock too if other code uses that lock, and during the rolling update."
-						+ " For a poller with a fixed rate or delay that each instance may run, set holdAtLeast = \"0\" in"
-						+ " @ScheduledLock. If each instance must run the task, as for a local cache, move the lock to a"
+						+ " With a fixed rate or delay, also set holdAtLeast in @ScheduledLock to 95% of the interval, or to"
+						+ " \"0\" for a poller that each instance may run. If each instance must run the task, as for a local cache, move the lock to a"
 						+ " method of another bean instead, and give it a wait time", task);
 		}
 		ScheduleIntervals.shortest(schedules, this.placeholders)

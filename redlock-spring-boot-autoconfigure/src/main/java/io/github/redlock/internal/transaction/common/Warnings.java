@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 
 import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.transaction.fencing.TransactionFence;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,12 +50,6 @@ public final class Warnings implements Serializable {
 	/** Correct code can get this warning too, so it has a level of its own. */
 	private static final Logger lateLockLogger = LoggerFactory.getLogger(LATE_LOCK_LOGGER);
 
-	private static final String STALE_SNAPSHOT_FIX = "To avoid this failure, acquire the lock before the transaction begins and"
-			+ " write the protected data only in that transaction. If the locked work may commit by itself, you can call it"
-			+ " from a NOT_SUPPORTED method of another bean. If that data is read only under the lock, you can"
-			+ " instead set READ COMMITTED isolation on the method that begins the transaction"
-			+ " (see Fencing in the reference documentation)";
-
 	private static final List<String> FRAMEWORKS = List.of("java.", "jdk.", "org.springframework.", "org.hibernate.");
 
 	private final ConcurrentHashMap.KeySetView<String, Boolean> logged = ConcurrentHashMap.newKeySet();
@@ -88,7 +83,7 @@ public final class Warnings implements Serializable {
 					checksSnapshot
 							? "If the transaction has already read or locked something, a contended call can fail. It can also lose"
 									+ " an update, for example if the previous holder has written outside a transaction. "
-									+ STALE_SNAPSHOT_FIX
+									+ TransactionFence.STALE_SNAPSHOT_FIX
 							: "Acquire the lock before the transaction begins. Otherwise, load the data only under the lock, keep"
 									+ " releaseAfterTransaction enabled and set READ_COMMITTED isolation on the method that begins the"
 									+ " transaction, or add @Version, which makes conflicting calls fail",
@@ -108,7 +103,8 @@ public final class Warnings implements Serializable {
 					.warn("A transaction of {} runs under the lock on {} but is not fenced, because it has no access to"
 							+ " the fencing table. A paused holder can overwrite its updates. Store CurrentLock.get().fencingToken()"
 							+ " in the protected row before you read it, and check it in each update. This warning then remains. "
-							+ LockClaim.NO_DATA_ADVICE, manager, scope.handle().resources());
+							+ LockClaim.NO_DATA_ADVICE + " (@ScheduledLock has only fenced)", manager,
+							scope.handle().resources());
 			}
 		}
 	}
