@@ -1,4 +1,4 @@
-// Renders the page from a stream of server-sent events. Buttons send requests whose results arrive through the stream.
+// Renders the page from the state that it polls. Buttons send requests whose results arrive with a later state.
 
 import { button, byId, duration, element, onClick, renderList, post, seconds, setAttribute, setText, setEnabled } from "./page.js";
 import { renderSales } from "./sale.js";
@@ -13,7 +13,11 @@ const STEP_STATES = { PENDING: "Pending", RUNNING: "Running", DONE: "Done", REJE
 
 const MAX_LOCKS = 12;
 
-const MAX_SILENCE_MILLIS = 5000;
+const POLL_MILLIS = 200;
+
+const RETRY_MILLIS = 2000;
+
+const STATE_TIMEOUT_MILLIS = 5000;
 
 let state = null;
 
@@ -260,25 +264,33 @@ function renderDisconnected(reason) {
 	renderLog([]);
 }
 
-function connect() {
-	const stream = new EventSource("demo/stream");
-	let silence = 0;
-	stream.addEventListener("state", (event) => {
-		clearTimeout(silence);
-		silence = setTimeout(() => renderDisconnected("The application is not responding."), MAX_SILENCE_MILLIS);
-		state = JSON.parse(event.data);
+/** Return the current state, or the reason why it is unknown. */
+async function fetchState() {
+	try {
+		const response = await fetch("demo/state", { cache: "no-store", signal: AbortSignal.timeout(STATE_TIMEOUT_MILLIS) });
+		if (response.ok) {
+			return { current: await response.json() };
+		}
+		return { failure: response.status === 404
+			? "The demo is disabled, which is the default with external servers. The REST API is available at /shows."
+			: "Failed to read the state of the application (HTTP " + response.status + "). Retrying…" };
+	}
+	catch (error) {
+		return { failure: error.name === "TimeoutError"
+			? "The application is not responding." : "The connection to the application was lost. Reconnecting…" };
+	}
+}
+
+async function poll() {
+	const { current, failure } = await fetchState();
+	setTimeout(poll, failure ? RETRY_MILLIS : POLL_MILLIS);
+	if (failure) {
+		renderDisconnected(failure);
+	}
+	else {
+		state = current;
 		render();
-	});
-	stream.addEventListener("error", () => {
-		clearTimeout(silence);
-		renderDisconnected(stream.readyState === EventSource.CLOSED
-			? "The demo is unavailable. It is disabled with external servers, and limits the number of open pages."
-				+ " The REST API is available at /shows."
-			: "The connection to the application was lost. Reconnecting…");
-		// The browser itself would not reconnect after an error response, as from an instance that is stopping.
-		stream.close();
-		setTimeout(connect, 2000);
-	});
+	}
 }
 
 onClick(byId("sale-locked"), () => post("sales", { locked: true, buyers: 200 }, "Started a sale with the lock"));
@@ -291,4 +303,4 @@ byId("hold").addEventListener("submit", (event) => {
 });
 window.addEventListener("resize", () => state && render());
 renderSales([], false);
-connect();
+poll();

@@ -101,9 +101,12 @@ export function showToast(text, isError) {
 	toastTimer = setTimeout(() => toast.classList.remove("shown"), isError ? 8000 : 3000);
 }
 
+const ACTION_TIMEOUT_MILLIS = 10000;
+
 export async function post(path, parameters, successMessage) {
 	try {
-		const response = await fetch("demo/" + path, { method: "POST", body: new URLSearchParams(parameters) });
+		const response = await fetch("demo/" + path,
+			{ method: "POST", body: new URLSearchParams(parameters), signal: AbortSignal.timeout(ACTION_TIMEOUT_MILLIS) });
 		if (response.ok) {
 			showToast(successMessage);
 			return;
@@ -112,6 +115,8 @@ export async function post(path, parameters, successMessage) {
 		showToast(problem.detail || "Request failed (HTTP " + response.status + ")", true);
 	}
 	catch (error) {
-		showToast("Failed to connect to the application", true);
+		showToast(error.name === "TimeoutError"
+			? "The application did not respond within " + duration(ACTION_TIMEOUT_MILLIS) + ". The request may still take effect."
+			: "Failed to connect to the application", true);
 	}
 }

@@ -16,10 +16,10 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
-import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
@@ -29,7 +29,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import tools.jackson.databind.JsonNode;
@@ -165,16 +164,16 @@ class TicketShopIT {
 	}
 
 	@Test
-	@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-	void demoStreamListsLockHeldByAnotherInstance() throws Exception {
-		HttpRequest request = HttpRequest.newBuilder(uri(first, "/demo/stream")).build();
-		try (LockHandle lock = second.getBean(Redlock.class).acquire("order:7", WAIT.withTtl(Duration.ofMinutes(1)));
-				Stream<String> lines = this.http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
-			JsonNode listed = lines.filter((line) -> line.startsWith("data:"))
-				.map((line) -> JsonMapper.shared().readTree(line.substring("data:".length())))
-				.flatMap((state) -> state.at("/locks/held").valueStream())
-				.filter((held) -> lock.resources().contains(held.path("resource").asString()))
-				.findFirst()
+	void demoStateListsLockHeldByAnotherInstance() {
+		HttpRequest request = HttpRequest.newBuilder(uri(first, "/demo/state")).build();
+		try (LockHandle lock = second.getBean(Redlock.class).acquire("order:7", WAIT.withTtl(Duration.ofMinutes(1)))) {
+			JsonNode listed = await().atMost(Duration.ofSeconds(60))
+				.until(() -> JsonMapper.shared()
+					.readTree(this.http.send(request, HttpResponse.BodyHandlers.ofString()).body())
+					.at("/locks/held")
+					.valueStream()
+					.filter((held) -> lock.resources().contains(held.path("resource").asString()))
+					.findFirst(), Optional::isPresent)
 				.orElseThrow();
 			assertThat(listed.path("owners").valueStream().map(JsonNode::asString)).singleElement()
 				.asString()

@@ -5,31 +5,27 @@
 
 package io.github.redlock.sample.demo;
 
-import java.io.IOException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 import org.springframework.http.HttpStatus;
-import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
-import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
- * Streams the demo state as server-sent events and handles the actions that users trigger
- * on the demo page. Actions run asynchronously and report their progress through the
- * event stream.
+ * Provides the demo state and handles the actions that users trigger on the demo page.
+ * Actions run asynchronously and report their progress through the state.
+ * <p>
+ * The page polls the state. A browser opens at most six HTTP/1.1 connections to a host,
+ * so if each tab kept an event stream open, six tabs would block all further requests.
  */
 @RestController
 @RequestMapping("/demo")
 @ConditionalOnDemo
 class DemoController {
-
-	private static final int MAX_STREAMS = 50;
 
 	private static final int MAX_BUYERS = 400;
 
@@ -45,52 +41,16 @@ class DemoController {
 
 	private final LockHoldScenario holds;
 
-	private final DemoExecutor executor;
-
-	private final AtomicInteger openStreams = new AtomicInteger();
-
-	DemoController(DemoState state, SaleScenario sales, FencingScenario fencing, LockHoldScenario holds,
-			DemoExecutor executor) {
+	DemoController(DemoState state, SaleScenario sales, FencingScenario fencing, LockHoldScenario holds) {
 		this.state = state;
 		this.sales = sales;
 		this.fencing = fencing;
 		this.holds = holds;
-		this.executor = executor;
 	}
 
-	@GetMapping("/stream")
-	SseEmitter stream() {
-		if (this.openStreams.incrementAndGet() > MAX_STREAMS) {
-			this.openStreams.decrementAndGet();
-			throw new DemoConflictException(
-					"The limit of " + MAX_STREAMS + " open demo pages has been reached. Close a page and try again.");
-		}
-		SseEmitter emitter = new SseEmitter(0L);
-		this.executor.run("event-stream", () -> {
-			try {
-				sendUpdates(emitter);
-			}
-			finally {
-				this.openStreams.decrementAndGet();
-			}
-		});
-		return emitter;
-	}
-
-	private void sendUpdates(SseEmitter emitter) {
-		try {
-			while (true) {
-				emitter.send(SseEmitter.event().name("state").data(this.state.snapshot(), MediaType.APPLICATION_JSON));
-				Thread.sleep(DemoState.PERIOD_MILLIS);
-			}
-		}
-		catch (IOException | IllegalStateException ex) {
-			// The client has disconnected, so there is no need to send further events.
-		}
-		catch (InterruptedException ex) {
-			emitter.complete();
-			Thread.currentThread().interrupt();
-		}
+	@GetMapping("/state")
+	DemoState.Snapshot state() {
+		return this.state.snapshot();
 	}
 
 	@PostMapping("/sales")

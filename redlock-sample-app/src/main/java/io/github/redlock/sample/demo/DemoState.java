@@ -43,7 +43,7 @@ import org.springframework.stereotype.Component;
 @ConditionalOnDemo
 class DemoState {
 
-	static final int PERIOD_MILLIS = 200;
+	private static final int PERIOD_MILLIS = 200;
 
 	private static final Duration MAX_AGE = Duration.ofSeconds(5);
 

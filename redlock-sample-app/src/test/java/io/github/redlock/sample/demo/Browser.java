@@ -275,6 +275,13 @@ final class Browser implements AutoCloseable {
 			}
 		}
 
+		/**
+		 * Keep the requests that match a URL pattern pending, without sending them.
+		 */
+		void holdRequests(String pattern) {
+			send("Fetch.enable", Map.of("patterns", List.of(Map.of("urlPattern", pattern))));
+		}
+
 		void press(String key, int code, String text) {
 			send("Input.dispatchKeyEvent",
 					Map.of("type", "keyDown", "key", key, "code", key, "windowsVirtualKeyCode", code, "text", text));

@@ -7,7 +7,6 @@ package io.github.redlock.sample.demo;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.URI;
@@ -149,7 +148,7 @@ class DemoEndpointsIT {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "/", "/shows", "/actuator/redlock", "/demo/stream" })
+	@ValueSource(strings = { "/", "/shows", "/actuator/redlock", "/demo/state" })
 	void acceptsOnlyLocalHostNames(String path) throws IOException {
 		assertThat(statusLine("shop.example", path)).contains("403");
 		for (String host : List.of("localhost", "127.0.0.1", "[::1]")) {
@@ -188,12 +187,9 @@ class DemoEndpointsIT {
 	}
 
 	@Test
-	void openEventStreamDoesNotDelayShutdown() throws Exception {
+	void openPageAndHeldLockDoNotDelayShutdown() throws Exception {
 		ConfigurableApplicationContext third = shops.startInstance("join");
-		HttpRequest stream = HttpRequest.newBuilder(URI.create(ShopInstances.address(third) + "demo/stream")).build();
-		HttpResponse<InputStream> response = this.http.send(stream, HttpResponse.BodyHandlers.ofInputStream());
-		assertThat(response.statusCode()).isEqualTo(200);
-		assertThat(response.body().read()).isNotNegative();
+		assertThat(send(third, "GET", "demo/state").statusCode()).isEqualTo(200);
 		assertThat(post(third, "locks?seconds=60").statusCode()).isEqualTo(202);
 		long start = System.nanoTime();
 		third.close();

@@ -79,7 +79,7 @@ class DemoInstancesIT extends AbstractBrowserIT {
 
 	@Test
 	void saleAndFencingScenarioEndIfInstanceThatStartedThemStops() {
-		this.expectedErrors.add("/demo/stream");
+		this.expectedErrors.add("/demo/state");
 		Browser.Page other = open(ShopInstances.address(shops.second()));
 		gate.closeAfter(0, "");
 		click(other, "#sale-locked");
@@ -96,7 +96,7 @@ class DemoInstancesIT extends AbstractBrowserIT {
 	}
 
 	private void restartFirstInstance(Browser.Page other) {
-		this.expectedErrors.add("/demo/stream");
+		this.expectedErrors.add("/demo/state");
 		shops.stopFirst();
 		gate.open();
 		waitFor(this.page, containsText("#quorum", "Disconnected"));

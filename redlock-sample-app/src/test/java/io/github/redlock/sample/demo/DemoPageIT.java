@@ -122,6 +122,34 @@ class DemoPageIT extends AbstractBrowserIT {
 	}
 
 	@Test
+	void clickWorksWithSixOpenTabs() {
+		// A browser opens at most six HTTP/1.1 connections to a host, for all of its
+		// tabs.
+		Browser.Page last = this.page;
+		while (this.pages.size() < 6) {
+			last = open(ShopInstances.address(shops.first()));
+		}
+		last.evaluate("document.getElementById('hold-resource').value = 'order:6';"
+				+ " document.getElementById('hold-seconds').value = '1'");
+		last.click("#hold-start");
+		waitFor(last, containsText("#toast", "Requested a lock on order:6"));
+		waitFor(this.page, containsText("#log", "Released order:6"));
+	}
+
+	@Test
+	void reportsRequestsThatReceiveNoResponse() {
+		// Shorten the timeouts of the page, so that the test need not wait for them.
+		this.page.evaluate("""
+				window.timeout = AbortSignal.timeout;
+				AbortSignal.timeout = () => window.timeout.call(AbortSignal, 100)""");
+		this.page.holdRequests("*/demo/*");
+		// The notice moves the button, so a click on its position could miss.
+		this.page.evaluate("document.getElementById('hold-start').click()");
+		waitFor(this.page, containsText("#toast", "did not respond") + " && document.querySelector('#toast.bad')");
+		waitFor(this.page, containsText("#notice", "is not responding"));
+	}
+
+	@Test
 	void doubleClickSendsOneRequest() {
 		this.page.evaluate("for (const i of [1, 2]) { document.getElementById('sale-unlocked').click(); }");
 		waitFor(this.page, containsText("#toast", "Started a sale"));
