@@ -11,6 +11,12 @@ const NODE_STATES = {
 
 const STEP_STATES = { PENDING: "Pending", RUNNING: "Running", DONE: "Done", REJECTED: "Rejected", FAILED: "Failed" };
 
+const DATABASE_NOTICES = {
+	AVAILABLE: "",
+	WAITING: "Waiting for the database…",
+	UNAVAILABLE: "The database, which runs in the first instance, is unavailable. Sales, events, and other instances cannot be shown."
+};
+
 const MAX_LOCKS = 12;
 
 const POLL_MILLIS = 200;
@@ -38,7 +44,7 @@ function renderHeader() {
 		item.querySelector(".leader").hidden = !each.leader;
 	});
 	byId("in-memory").hidden = !local.inMemory;
-	renderNotice(state.databaseAvailable ? "" : "The database, which runs in the first instance, is unavailable. Sales, events, and other instances cannot be shown.");
+	renderNotice(DATABASE_NOTICES[state.database]);
 	return local;
 }
 
@@ -152,8 +158,10 @@ function collectLocks({ held, localWaiters }) {
 		.sort((a, b) => a.resource < b.resource ? -1 : 1);
 }
 
-function renderLocks() {
+function renderLocks(local) {
 	const locks = collectLocks(state.locks);
+	setText(byId("locks-error"), availableNodes(local) < local.quorum
+		? "Locks cannot be listed until a quorum of nodes is available." : "Waiting for the list of locks…");
 	byId("locks-error").hidden = Boolean(state.locks.held);
 	byId("locks-empty").hidden = locks.length > 0 || !state.locks.held;
 	setText(byId("locks-more"), locks.length > MAX_LOCKS ? "Only the first " + MAX_LOCKS + " locks are shown." : "");
@@ -225,8 +233,8 @@ function updateStep(item, step) {
 
 const timeFormat = new Intl.DateTimeFormat(undefined, { hour: "2-digit", minute: "2-digit", second: "2-digit", hour12: false });
 
-function renderLog(events) {
-	byId("log-empty").hidden = events.length > 0 || !state?.databaseAvailable;
+function renderLog(events, known) {
+	byId("log-empty").hidden = events.length > 0 || !known;
 	byId("log").hidden = events.length === 0;
 	// The IDs begin again when the database restarts.
 	renderList(byId("log"), events, (event) => event.at + "/" + event.id, (event) => {
@@ -242,11 +250,13 @@ function renderLog(events) {
 
 function render() {
 	document.body.classList.add("live");
-	renderNodes(renderHeader());
-	renderLocks();
-	renderSales(state.sales, state.databaseAvailable);
-	renderFencing(state.fencing, state.databaseAvailable);
-	renderLog(state.events);
+	const local = renderHeader();
+	const known = state.database === "AVAILABLE";
+	renderNodes(local);
+	renderLocks(local);
+	renderSales(state.sales, known);
+	renderFencing(state.fencing, known);
+	renderLog(state.events, known);
 }
 
 /** Remove everything that the page can no longer know to be true. */
@@ -261,7 +271,7 @@ function renderDisconnected(reason) {
 	["locks-error", "locks-empty"].forEach((id) => byId(id).hidden = true);
 	renderSales([], false);
 	renderFencing({ running: false, steps: [] }, false);
-	renderLog([]);
+	renderLog([], false);
 }
 
 /** Return the current state, or the reason why it is unknown. */

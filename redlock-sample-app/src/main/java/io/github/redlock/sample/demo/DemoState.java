@@ -73,7 +73,7 @@ class DemoState {
 
 	private volatile @Nullable Stored stored;
 
-	private boolean failureLogged;
+	private volatile boolean lastAccessFailed;
 
 	DemoState(Redlock redlock, NodeMonitor nodes, LockMonitor locks, HealthEndpoint health, SaleScenario saleScenario,
 			SaleRepository sales, EventLog log, DemoRepository repository, DemoExecutor executor,
@@ -121,15 +121,15 @@ class DemoState {
 			this.stored = new Stored(System.nanoTime(), this.repository.findInstances(), this.sales.findViews(),
 					this.repository.findFencingProgress().orElse(FencingScenario.NOT_STARTED),
 					this.repository.findEvents());
-			this.failureLogged = false;
+			this.lastAccessFailed = false;
 		}
 		catch (RuntimeException ex) {
 			this.stored = null;
-			if (!this.failureLogged && !this.executor.isStopped()) {
+			if (!this.lastAccessFailed && !this.executor.isStopped()) {
 				logger.warn("Failed to access the database: {}",
 						NestedExceptionUtils.getMostSpecificCause(ex).toString());
 			}
-			this.failureLogged = true;
+			this.lastAccessFailed = true;
 		}
 	}
 
@@ -161,7 +161,9 @@ class DemoState {
 		Map<String, InstanceView> instances = new TreeMap<>();
 		data.instances().forEach((each) -> instances.put(each.id(), each));
 		instances.put(this.instance.id(), localView());
-		return new Snapshot(this.instance.id(), current != null, instances.values(), this.locks.view(), data.sales(),
+		DatabaseState database = (current != null) ? DatabaseState.AVAILABLE
+				: this.lastAccessFailed ? DatabaseState.UNAVAILABLE : DatabaseState.WAITING;
+		return new Snapshot(this.instance.id(), database, instances.values(), this.locks.view(), data.sales(),
 				data.fencing(), data.events());
 	}
 
@@ -170,17 +172,36 @@ class DemoState {
 	}
 
 	/**
+	 * The state of the database as seen by this instance.
+	 */
+	enum DatabaseState {
+
+		/** The instance has read the database recently. */
+		AVAILABLE,
+
+		/**
+		 * The instance has neither recent data nor an error. It has just started or
+		 * resumed, or the database is slow to respond.
+		 */
+		WAITING,
+
+		/** The last access failed. */
+		UNAVAILABLE
+
+	}
+
+	/**
 	 * The data displayed on the page at one point in time.
 	 *
 	 * @param id the ID of this instance
-	 * @param databaseAvailable whether the stored data is known
+	 * @param database whether the stored data is known, and if not, why
 	 * @param instances the active instances, which always include this instance
 	 * @param locks the held locks
 	 * @param sales the latest sale of each type, newest first
 	 * @param fencing the progress of the latest fencing scenario
 	 * @param events the recent log entries, newest first
 	 */
-	record Snapshot(String id, boolean databaseAvailable, Collection<InstanceView> instances, LocksView locks,
+	record Snapshot(String id, DatabaseState database, Collection<InstanceView> instances, LocksView locks,
 			List<SaleView> sales, ScenarioProgress fencing, List<Event> events) {
 	}
 

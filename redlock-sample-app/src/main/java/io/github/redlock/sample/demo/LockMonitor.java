@@ -34,7 +34,7 @@ class LockMonitor {
 
 	private final Redlock redlock;
 
-	private volatile @Nullable List<LockView> held = List.of();
+	private volatile @Nullable List<LockView> held;
 
 	LockMonitor(Redlock redlock) {
 		this.redlock = redlock;
@@ -67,8 +67,8 @@ class LockMonitor {
 	/**
 	 * The data that the demo page shows in its list of held locks.
 	 *
-	 * @param held the locks held by all instances, or {@code null} if the last query
-	 * failed or no quorum is available
+	 * @param held the locks held by all instances, or {@code null} if no query has
+	 * finished yet, the last query failed, or no quorum is available
 	 * @param localWaiters the number of waiting callers on this instance, keyed by
 	 * resource
 	 */

@@ -7,6 +7,8 @@ package io.github.redlock.sample.demo;
 
 import org.junit.jupiter.api.Test;
 
+import org.springframework.context.ConfigurableApplicationContext;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,6 +29,22 @@ class DemoInstancesIT extends AbstractBrowserIT {
 		runSaleWithoutLock();
 		shops.startMissingInstances();
 		assertSameFigures(open(ShopInstances.address(shops.second())));
+	}
+
+	@Test
+	void joiningInstanceReportsNothingThatItHasNotRead() {
+		ConfigurableApplicationContext joined = shops.startJoiningInstance((instance) -> {
+			this.page = open(ShopInstances.address(instance));
+			assertThat(this.page.evaluate("document.body.innerText").asString())
+				.doesNotContain("is unavailable", "No locks are held", "until a quorum", "No sale has", "No events")
+				.contains("Waiting for the database", "Waiting for the list of locks");
+		});
+		try (joined; Browser.Page opened = this.page) {
+			waitFor(opened, "document.querySelector('#notice').hidden && " + containsText("#locks", "leader"));
+			assertThat(opened.text("main")).doesNotContain("The state of the sale is unknown");
+			assertThat(opened.errors()).isEmpty();
+			this.pages.remove(opened);
+		}
 	}
 
 	@Test

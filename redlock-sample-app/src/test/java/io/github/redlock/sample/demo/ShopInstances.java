@@ -7,6 +7,7 @@ package io.github.redlock.sample.demo;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 
 import io.github.redlock.sample.ShopPorts;
 import io.github.redlock.sample.TicketShopApplication;
@@ -14,6 +15,7 @@ import io.github.redlock.sample.embedded.RedisProcess;
 import io.github.redlock.sample.embedded.RedisServers;
 
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -88,9 +90,24 @@ final class ShopInstances implements AutoCloseable {
 	 * Start an additional instance that uses the embedded servers of the first instance.
 	 */
 	ConfigurableApplicationContext startInstance(String profile, String... properties) {
-		return new SpringApplicationBuilder(TicketShopApplication.class).properties(properties)
-			.run(this.ports.additionalInstanceArguments("--server.port=" + (SCREENSHOTS ? 8081 : 0), HOST_NAME,
-					"--spring.application.name=" + SECOND_NAME, "--spring.profiles.active=" + profile));
+		return run(new SpringApplicationBuilder(TicketShopApplication.class).properties(properties), profile);
+	}
+
+	/**
+	 * Start a joining instance, and run a callback when the instance serves its page but
+	 * has not started its background tasks.
+	 */
+	ConfigurableApplicationContext startJoiningInstance(Consumer<ConfigurableApplicationContext> beforeReady) {
+		return run(new SpringApplicationBuilder(TicketShopApplication.class).listeners((event) -> {
+			if (event instanceof ApplicationStartedEvent started) {
+				beforeReady.accept(started.getApplicationContext());
+			}
+		}), "join");
+	}
+
+	private ConfigurableApplicationContext run(SpringApplicationBuilder builder, String profile) {
+		return builder.run(this.ports.additionalInstanceArguments("--server.port=" + (SCREENSHOTS ? 8081 : 0),
+				HOST_NAME, "--spring.application.name=" + SECOND_NAME, "--spring.profiles.active=" + profile));
 	}
 
 	static String address(ConfigurableApplicationContext instance) {
