@@ -101,23 +101,24 @@ class FencingScenario {
 			this.executor.run("client-a", () -> run(lock));
 		}
 		catch (LockContentionException ex) {
-			throw refuse("another caller holds the lock " + SCENARIO_RESOURCE + ". Try again when it is free.");
+			throw refuse(new Refusal("another caller held the lock " + SCENARIO_RESOURCE + ".",
+					"Try again when it is free."));
 		}
 		catch (NoQuorumException ex) {
-			throw refuse("too few nodes are available for a quorum.");
+			throw refuse(Refusal.NO_QUORUM);
 		}
 	}
 
 	/**
 	 * Replace the previous result with the reason, unless a scenario is running.
 	 */
-	private DemoConflictException refuse(String reason) {
+	private DemoConflictException refuse(Refusal refusal) {
 		if (this.repository.findFencingProgress().filter(ScenarioProgress::running).isPresent()) {
 			return new DemoConflictException("The fencing scenario is already running. Wait for it to finish.");
 		}
-		String text = "The scenario did not start: " + reason;
-		this.repository.saveFencingProgress(this.instance.id(), NOT_STARTED.fail(text));
-		return new DemoConflictException(text);
+		String prefix = "The scenario did not start: ";
+		this.repository.saveFencingProgress(this.instance.id(), NOT_STARTED.fail(prefix + refusal.reason()));
+		return new DemoConflictException(prefix + refusal.withAdvice());
 	}
 
 	private void run(LockHandle scenarioLock) {

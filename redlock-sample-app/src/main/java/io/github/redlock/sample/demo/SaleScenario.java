@@ -59,9 +59,9 @@ class SaleScenario {
 	 */
 	void start(boolean locked, int buyers) {
 		List<InstanceView> instances = this.repository.findInstances();
-		String refusal = findRefusal(locked, instances);
+		Refusal refusal = findRefusal(locked, instances);
 		Sale sale = new Sale(Sale.SHOW_PREFIX + UUID.randomUUID().toString().substring(0, 8), locked,
-				Instant.now().plus(OPENING_DELAY), refusal, true);
+				Instant.now().plus(OPENING_DELAY), (refusal != null) ? refusal.reason() : null, true);
 		try {
 			this.sales.add(sale, buyers, (refusal != null) ? List.of() : instances);
 		}
@@ -69,18 +69,19 @@ class SaleScenario {
 			throw new DemoConflictException("A sale is already running. Wait for it to finish.");
 		}
 		if (refusal != null) {
-			throw new DemoConflictException("The sale did not start: " + refusal);
+			throw new DemoConflictException("The sale did not start: " + refusal.withAdvice());
 		}
 		this.log.add(Level.INFO,
 				"Started a sale " + (locked ? "with" : "without") + " the lock for " + buyers + " buyers");
 	}
 
-	private @Nullable String findRefusal(boolean locked, List<InstanceView> instances) {
+	private @Nullable Refusal findRefusal(boolean locked, List<InstanceView> instances) {
 		RedlockStatus status = this.redlock.status();
 		if (locked && status.availableNodes() < status.quorum()) {
-			return "too few nodes are available for a quorum. Start or resume a node.";
+			return Refusal.NO_QUORUM;
 		}
-		return instances.isEmpty() ? "the application is still starting. Try again in a moment." : null;
+		return instances.isEmpty() ? new Refusal("the application was still starting.", "Try again in a moment.")
+				: null;
 	}
 
 	/**

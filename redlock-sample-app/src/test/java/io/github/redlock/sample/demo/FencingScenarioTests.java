@@ -72,11 +72,19 @@ class FencingScenarioTests {
 	@Test
 	void failureReplacesPreviousResultIfAnotherCallerHoldsLockOfScenario() {
 		this.repository.saveFencingProgress("a", RUNNING.withStep(6, "Rejected", StepState.REJECTED).finish());
-		assertStartFails(LockContentionException.forResource(SCENARIO_LOCK), "holds the lock demo:fencing");
+		assertStartFails(LockContentionException.forResource(SCENARIO_LOCK), "held the lock demo:fencing");
 		assertThat(progress().steps()).extracting(Step::state)
 			.contains(StepState.FAILED)
 			.doesNotContain(StepState.REJECTED);
 		assertThat(firstStep()).contains("did not start", SCENARIO_LOCK);
+	}
+
+	@Test
+	void storedRefusalStaysTrueAfterItsCauseHasEnded() {
+		assertStartFails(NoQuorumException.forResource(SCENARIO_LOCK), "quorum");
+		assertThat(firstStep()).isEqualTo("The scenario did not start: too few nodes were available for a quorum.");
+		assertStartFails(LockContentionException.forResource(SCENARIO_LOCK), "Try again when it is free.");
+		assertThat(firstStep()).isEqualTo("The scenario did not start: another caller held the lock demo:fencing.");
 	}
 
 	@Test

@@ -180,6 +180,26 @@ class SaleScenarioTests {
 	}
 
 	@Test
+	void storedRefusalStaysTrueAfterNodesAreBack() {
+		given(this.status.availableNodes()).willReturn(1);
+		assertThatExceptionOfType(DemoConflictException.class).isThrownBy(() -> start(true, 1))
+			.withMessageEndingWith("Start or resume a node.");
+		given(this.status.availableNodes()).willReturn(3);
+		this.scenario.advance("a");
+		assertThat(current().result().text())
+			.isEqualTo("The sale with the lock did not start: too few nodes were available for a quorum.");
+	}
+
+	@Test
+	void storedRefusalStaysTrueAfterStartup() {
+		List.of("a", "b").forEach(this.repository::deleteInstance);
+		assertThatExceptionOfType(DemoConflictException.class).isThrownBy(() -> start(false, 1))
+			.withMessageEndingWith("Try again in a moment.");
+		assertThat(current().result().text())
+			.isEqualTo("The sale without the lock did not start: the application was still starting.");
+	}
+
+	@Test
 	void rejectedSecondSaleLeavesStoredSalesAlone() {
 		sell(false, 1, 99);
 		start(true, 1);
