@@ -44,6 +44,9 @@ class FencingScenario {
 
 	private static final int STEP_DELAY_MILLIS = 700;
 
+	/** If both clients sold one seat, they would write the same value. */
+	private static final int SEATS_OF_CLIENT_B = 10;
+
 	private static final LockOptions NO_RENEWAL = LockOptions.builder()
 		.ttl(TTL)
 		.waitTime(TIMEOUT)
@@ -59,7 +62,8 @@ class FencingScenario {
 		.build();
 
 	private static final List<String> STEPS = List.of("Client A acquires the lock", "Client A reads the inventory",
-			"Client A pauses", "Redis loses the lock", "Client B acquires the lock and sells a seat",
+			"Client A pauses", "Redis loses the lock",
+			"Client B acquires the lock and sells " + SEATS_OF_CLIENT_B + " seats",
 			"Client A resumes and attempts to write", "The fencing table rejects the transaction");
 
 	static final ScenarioProgress NOT_STARTED = ScenarioProgress.pending(STEPS);
@@ -160,8 +164,8 @@ class FencingScenario {
 			startStep(5);
 			completeStep(5,
 					"Client A considers its lock " + (lock.isValid() ? "valid" : "lost")
-							+ " and tries to set the available seats to " + (available - 1)
-							+ ", which would overwrite the update from client B.");
+							+ " and tries to sell one seat by setting the available seats to " + (available - 1)
+							+ ". That would put the " + SEATS_OF_CLIENT_B + " seats that client B sold on sale again.");
 			startStep(6);
 			attemptStaleWrite(lock, available - 1);
 		}
@@ -176,25 +180,37 @@ class FencingScenario {
 				// Callbacks and annotated methods make this call automatically.
 				lock.fenceTransaction();
 				this.shows.setAvailable(SHOW, available);
+				this.shows.addTicket(SHOW, SEATS_OF_CLIENT_B + 1, "client A");
 			});
 			update((current) -> current.fail("The database unexpectedly accepted the stale write."));
 			this.log.add(Level.ERROR, "The database unexpectedly accepted the stale write from client A");
 		}
 		catch (LockLostException ex) {
-			Show show = this.shows.find(SHOW);
-			update((current) -> current.withStep(STEPS.size() - 1, ex.getMessage() + ". The inventory is consistent: "
-					+ show.sold() + " sold, " + show.available() + " available.", StepState.REJECTED));
+			String text = compareInventories(available) + " Client A receives this error: " + ex.getMessage() + ".";
+			update((current) -> current.withStep(STEPS.size() - 1, text, StepState.REJECTED));
 			this.log.add(Level.SUCCESS, "Rejected stale write from client A, token " + lock.fencingToken());
 		}
+	}
+
+	private String compareInventories(int staleAvailable) {
+		Show show = this.shows.find(SHOW);
+		int staleSold = show.sold() + 1;
+		return "The inventory is consistent: " + show.sold() + " sold, " + show.available()
+				+ " available. Without fencing, it would be " + staleSold + " sold, " + staleAvailable
+				+ " available, so the shop could sell " + (staleSold + staleAvailable) + " tickets for "
+				+ show.capacity() + " seats.";
 	}
 
 	private String sellAsClientB() {
 		return this.redlock.using(RESOURCE, NO_RENEWAL, (lock) -> {
 			this.transaction.executeWithoutResult((status) -> {
-				this.shows.setAvailable(SHOW, this.shows.find(SHOW).available() - 1);
-				this.shows.addTicket(SHOW, 1, "client B");
+				this.shows.setAvailable(SHOW, this.shows.find(SHOW).available() - SEATS_OF_CLIENT_B);
+				for (int seat = 1; seat <= SEATS_OF_CLIENT_B; seat++) {
+					this.shows.addTicket(SHOW, seat, "client B");
+				}
 			});
-			return "The transaction of client B stores the higher token " + lock.fencingToken()
+			return "Client B sets the available seats to " + this.shows.find(SHOW).available()
+					+ ". Its transaction stores the higher token " + lock.fencingToken()
 					+ " in the fencing table and commits.";
 		});
 	}
