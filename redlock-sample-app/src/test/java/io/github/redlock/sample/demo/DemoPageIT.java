@@ -31,6 +31,8 @@ import static org.awaitility.Awaitility.await;
  */
 class DemoPageIT extends AbstractBrowserIT {
 
+	private static final int SMALL_PHONE = 320;
+
 	private static final int PHONE = 390;
 
 	private static final int TABLET = 820;
@@ -362,7 +364,7 @@ class DemoPageIT extends AbstractBrowserIT {
 	@Test
 	void contentIsLegibleInAllViewportsAndColorSchemes() {
 		populatePage();
-		for (int width : new int[] { PHONE, TABLET, DESKTOP }) {
+		for (int width : new int[] { SMALL_PHONE, PHONE, TABLET, DESKTOP }) {
 			for (boolean dark : new boolean[] { false, true }) {
 				assertContentIsLegible(width, dark);
 			}
@@ -384,9 +386,14 @@ class DemoPageIT extends AbstractBrowserIT {
 								|| each.getBoundingClientRect().right > innerWidth)
 							.map((each) => each.tagName + " " + each.textContent.trim().slice(0, 60))""");
 		assertThat(clipped).as("clipped text in %s", view).isEmpty();
+		JsonNode protruding = this.page.evaluate("""
+				[...document.querySelectorAll(".card > *")]
+					.filter((each) => each.offsetWidth > each.parentElement.querySelector(".head").offsetWidth)
+					.map((each) => each.tagName + " " + each.className)""");
+		assertThat(protruding).as("content that is wider than its card in %s", view).isEmpty();
 		JsonNode lowContrast = this.page.evaluate(LOW_CONTRAST_SCRIPT);
 		assertThat(lowContrast).as("low-contrast text in %s", view).isEmpty();
-		if (width == PHONE) {
+		if (width <= PHONE) {
 			assertThat(this.page
 				.evaluate("[...document.querySelectorAll('button')].filter((each) => each.offsetParent)"
 						+ ".every((each) => each.offsetHeight >= 44)")
