@@ -46,6 +46,4 @@ CREATE TABLE demo_buyer (
 
 CREATE INDEX ON demo_buyer (outcome);
 
-ALTER TABLE ticket ADD sold_at TIMESTAMP WITH TIME ZONE DEFAULT CURRENT_TIMESTAMP NOT NULL;
-
 INSERT INTO show (name, capacity, available) VALUES ('premiere', 50, 50);

@@ -23,6 +23,9 @@ import org.springframework.transaction.support.TransactionTemplate;
  * write. The buyer number is used as the seat number. If the seat number were derived
  * from the inventory, the unique constraint on seats would reject the duplicate tickets
  * and hide the overselling.
+ * <p>
+ * A buyer gets no ticket if the show is sold out, or if the sale has already counted the
+ * buyer as not served or as failed.
  */
 @Service
 @ConditionalOnDemo
@@ -45,17 +48,20 @@ class DemoTicketService {
 
 	private final ShowRepository shows;
 
+	private final SaleRepository sales;
+
 	private final TransactionTemplate transaction;
 
-	DemoTicketService(Redlock redlock, ShowRepository shows, TransactionTemplate transaction) {
+	DemoTicketService(Redlock redlock, ShowRepository shows, SaleRepository sales, TransactionTemplate transaction) {
 		this.redlock = redlock;
 		this.shows = shows;
+		this.sales = sales;
 		this.transaction = transaction;
 	}
 
 	/**
 	 * Sell a ticket while holding the lock for the show.
-	 * @return {@code true} if a ticket was sold, or {@code false} if the show is sold out
+	 * @return whether a ticket was sold
 	 */
 	@DistributedLock(name = "show", key = "#show", ttl = 10_000, waitTime = 60_000)
 	@Transactional
@@ -65,14 +71,12 @@ class DemoTicketService {
 			return false;
 		}
 		Thread.sleep(PAYMENT_TIME.toMillis());
-		this.shows.setAvailable(show, current.available() - 1);
-		this.shows.addTicket(show, buyer, "buyer " + buyer);
-		return true;
+		return this.sales.addPurchase(show, buyer, current.available() - 1);
 	}
 
 	/**
 	 * Sell a ticket without a lock or fencing token. Concurrent calls oversell the show.
-	 * @return {@code true} if a ticket was sold, or {@code false} if the show is sold out
+	 * @return whether a ticket was sold
 	 */
 	public boolean sellWithoutLock(String show, int buyer) throws InterruptedException {
 		Show current = this.shows.find(show);
@@ -80,9 +84,7 @@ class DemoTicketService {
 			return false;
 		}
 		Thread.sleep(PAYMENT_TIME.toMillis());
-		this.shows.setAvailable(show, current.available() - 1);
-		this.shows.addTicket(show, buyer, "buyer " + buyer);
-		return true;
+		return this.sales.addPurchase(show, buyer, current.available() - 1);
 	}
 
 	/**
@@ -101,18 +103,15 @@ class DemoTicketService {
 			while (lock.isValid()) {
 				Thread.sleep(POLL_MILLIS);
 			}
-			this.transaction.executeWithoutResult((status) -> {
-				this.shows.setAvailable(show, current.available() - 1);
-				this.shows.addTicket(show, buyer, "buyer " + buyer);
-			});
-			return true;
+			return Boolean.TRUE.equals(
+					this.transaction.execute((status) -> this.sales.addPurchase(show, buyer, current.available() - 1)));
 		});
 	}
 
 	/**
 	 * Sell a ticket without a lock, pausing before the write. The stale write succeeds
 	 * because no fencing token is checked.
-	 * @return {@code true} if a ticket was sold, or {@code false} if the show is sold out
+	 * @return whether a ticket was sold
 	 */
 	public boolean sellWithPauseWithoutLock(String show, int buyer) throws InterruptedException {
 		Show current = this.shows.find(show);
@@ -120,9 +119,7 @@ class DemoTicketService {
 			return false;
 		}
 		Thread.sleep(SHORT_TTL.toMillis() + PAYMENT_TIME.toMillis());
-		this.shows.setAvailable(show, current.available() - 1);
-		this.shows.addTicket(show, buyer, "buyer " + buyer);
-		return true;
+		return this.sales.addPurchase(show, buyer, current.available() - 1);
 	}
 
 }

@@ -26,21 +26,11 @@ record Sale(String showName, boolean locked, Instant opensAt, @Nullable String r
 	/**
 	 * A buyer of a sale.
 	 *
-	 * @param number the position in the order of arrival, starting with 1
 	 * @param instanceName the name of the instance that serves the buyer
 	 * @param outcome the outcome, or {@code null} if the buyer has not finished
 	 * @param finishedAt the time at which the buyer reported its outcome, or {@code null}
 	 */
-	record Buyer(int number, String instanceName, @Nullable Outcome outcome, @Nullable Instant finishedAt) {
-	}
-
-	/**
-	 * A row of the {@code ticket} table.
-	 *
-	 * @param seat the seat, which is the number of the buyer
-	 * @param soldAt the time of the purchase
-	 */
-	record Ticket(int seat, Instant soldAt) {
+	record Buyer(String instanceName, @Nullable Outcome outcome, @Nullable Instant finishedAt) {
 	}
 
 	/**
@@ -63,7 +53,7 @@ record Sale(String showName, boolean locked, Instant opensAt, @Nullable String r
 		/** The purchase failed with another error. */
 		FAILED,
 
-		/** The buyer's instance stopped before the buyer had finished. */
+		/** The buyer's instance stopped or timed out before the buyer had finished. */
 		ABANDONED
 
 	}

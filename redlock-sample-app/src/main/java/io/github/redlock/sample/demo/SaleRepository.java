@@ -13,7 +13,6 @@ import java.util.Optional;
 import io.github.redlock.sample.ShowRepository;
 import io.github.redlock.sample.demo.Sale.Buyer;
 import io.github.redlock.sample.demo.Sale.Outcome;
-import io.github.redlock.sample.demo.Sale.Ticket;
 
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.DataClassRowMapper;
@@ -26,6 +25,11 @@ import org.springframework.transaction.annotation.Transactional;
 /**
  * Stores the latest sale with the lock and the latest sale without it. No instance keeps
  * the state of a sale in memory, so all pages agree, whenever their instances started.
+ * <p>
+ * The first outcome of a buyer is final, and a sale ends when each buyer has an outcome.
+ * Suppose that instance B is suspended, and instance A ends the sale by marking B's
+ * buyers as abandoned. When B resumes, those buyers continue, but their writes have no
+ * effect.
  */
 @Repository
 @ConditionalOnDemo
@@ -39,10 +43,11 @@ class SaleRepository {
 
 	private static final RowMapper<Buyer> BUYER = DataClassRowMapper.newInstance(Buyer.class);
 
-	private static final RowMapper<Ticket> TICKET = DataClassRowMapper.newInstance(Ticket.class);
-
 	private static final String SELECT_SALES = "SELECT show_name, locked, opens_at, refusal, running IS TRUE AS running"
 			+ " FROM demo_sale";
+
+	private static final String SELECT_PENDING_BUYERS = "SELECT number FROM demo_buyer"
+			+ " WHERE show_name = ? AND outcome IS NULL";
 
 	private final JdbcClient jdbc;
 
@@ -94,9 +99,30 @@ class SaleRepository {
 			.list();
 	}
 
+	/**
+	 * Store the outcome, the ticket and the new inventory of a purchase. A single
+	 * statement does all three, so that a buyer without a transaction cannot be suspended
+	 * between them. The statement does not check the inventory.
+	 * @return {@code false} if nothing was stored because the buyer already has an
+	 * outcome
+	 */
+	boolean addPurchase(String show, int buyer, int available) {
+		return update("""
+				MERGE INTO show USING (SELECT show_name FROM FINAL TABLE (
+					INSERT INTO ticket (show_name, seat, buyer)
+					SELECT show_name, number, 'buyer ' || number FROM FINAL TABLE (
+						UPDATE demo_buyer SET outcome = 'SOLD', finished_at = CURRENT_TIMESTAMP
+						WHERE show_name = ? AND number = ? AND outcome IS NULL))) AS purchase
+				ON show.name = purchase.show_name
+				WHEN MATCHED THEN UPDATE SET available = ?""", show, buyer, available) > 0;
+	}
+
+	/**
+	 * Store the outcome of a buyer, unless the buyer already has one.
+	 */
 	void setOutcome(Sale sale, int buyer, Outcome outcome) {
-		update("UPDATE demo_buyer SET outcome = ?, finished_at = CURRENT_TIMESTAMP WHERE show_name = ? AND number = ?",
-				outcome.name(), sale.showName(), buyer);
+		update("UPDATE demo_buyer SET outcome = ?, finished_at = CURRENT_TIMESTAMP"
+				+ " WHERE show_name = ? AND number = ? AND outcome IS NULL", outcome.name(), sale.showName(), buyer);
 	}
 
 	/**
@@ -105,16 +131,21 @@ class SaleRepository {
 	 * @return whether this call has ended the sale, which is true on only one instance
 	 */
 	boolean finishIfComplete(Sale sale) {
-		String pending = " WHERE show_name = ? AND outcome IS NULL";
-		update("UPDATE demo_buyer SET outcome = 'ABANDONED'" + pending
-				+ " AND instance NOT IN (SELECT id FROM demo_active_instance)", sale.showName());
+		endPendingBuyers(sale, Outcome.ABANDONED, "instance NOT IN (SELECT id FROM demo_active_instance)");
 		if (Instant.now().isAfter(sale.opensAt().plus(MAX_DURATION))) {
-			update("UPDATE demo_buyer SET outcome = 'FAILED'" + pending, sale.showName());
+			endPendingBuyers(sale, Outcome.FAILED, "TRUE");
 		}
-		return update(
-				"UPDATE demo_sale SET running = NULL WHERE show_name = ? AND running"
-						+ " AND NOT EXISTS (SELECT 1 FROM demo_buyer" + pending + ")",
-				sale.showName(), sale.showName()) > 0;
+		return update("UPDATE demo_sale SET running = NULL WHERE show_name = ? AND running AND NOT EXISTS ("
+				+ SELECT_PENDING_BUYERS + ")", sale.showName(), sale.showName()) > 0;
+	}
+
+	/**
+	 * Set the outcome of the pending buyers that meet a condition. A locked row belongs
+	 * to a purchase that can still commit, so that buyer remains pending.
+	 */
+	private void endPendingBuyers(Sale sale, Outcome outcome, String condition) {
+		update("UPDATE demo_buyer SET outcome = ? WHERE show_name = ? AND number IN (" + SELECT_PENDING_BUYERS + " AND "
+				+ condition + " FOR UPDATE SKIP LOCKED)", outcome.name(), sale.showName(), sale.showName());
 	}
 
 	/**
@@ -132,15 +163,11 @@ class SaleRepository {
 
 	private SaleView view(Sale sale) {
 		List<Buyer> buyers = this.jdbc
-			.sql("SELECT number, instance_name, outcome, finished_at FROM demo_buyer WHERE show_name = ?")
+			.sql("SELECT instance_name, outcome, finished_at FROM demo_buyer WHERE show_name = ?")
 			.param(sale.showName())
 			.query(BUYER)
 			.list();
-		List<Ticket> tickets = this.jdbc.sql("SELECT seat, sold_at FROM ticket WHERE show_name = ? ORDER BY sold_at")
-			.param(sale.showName())
-			.query(TICKET)
-			.list();
-		return SaleView.of(sale, this.shows.find(sale.showName()), buyers, tickets);
+		return SaleView.of(sale, this.shows.find(sale.showName()), buyers);
 	}
 
 	private int update(String sql, Object... parameters) {

@@ -13,9 +13,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -23,7 +21,6 @@ import io.github.redlock.sample.Show;
 import io.github.redlock.sample.demo.EventLog.Level;
 import io.github.redlock.sample.demo.Sale.Buyer;
 import io.github.redlock.sample.demo.Sale.Outcome;
-import io.github.redlock.sample.demo.Sale.Ticket;
 
 /**
  * The figures and the result of a sale, which are derived from its stored rows.
@@ -39,25 +36,26 @@ import io.github.redlock.sample.demo.Sale.Ticket;
 record SaleView(Sale sale, Show show, int buyers, Map<Outcome, Integer> outcomes, Map<String, Integer> soldByInstance,
 		List<Long> ticketMillis, long elapsedMillis) {
 
-	static SaleView of(Sale sale, Show show, List<Buyer> buyers, List<Ticket> tickets) {
-		Set<Integer> seats = tickets.stream().map(Ticket::seat).collect(Collectors.toSet());
+	static SaleView of(Sale sale, Show show, List<Buyer> buyers) {
 		Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
 		Map<String, Integer> soldByInstance = new TreeMap<>();
 		for (Buyer buyer : buyers) {
-			// An instance can stop after a purchase, but before it stores the outcome.
-			Outcome outcome = seats.contains(buyer.number()) ? Outcome.SOLD : buyer.outcome();
+			Outcome outcome = buyer.outcome();
 			if (outcome != null) {
 				outcomes.merge(outcome, 1, Integer::sum);
 			}
 			soldByInstance.merge(buyer.instanceName(), (outcome == Outcome.SOLD) ? 1 : 0, Integer::sum);
 		}
-		Instant end = sale.running() ? Instant.now()
-				: Stream.concat(tickets.stream().map(Ticket::soldAt), buyers.stream().map(Buyer::finishedAt))
-					.filter(Objects::nonNull)
-					.max(Comparator.naturalOrder())
-					.orElse(sale.opensAt());
-		return new SaleView(sale, show, buyers.size(), outcomes, soldByInstance,
-				tickets.stream().map((ticket) -> millis(sale, ticket.soldAt())).toList(), millis(sale, end));
+		List<Long> ticketMillis = finishMillis(sale, buyers.stream().filter((buyer) -> buyer.outcome() == Outcome.SOLD))
+			.sorted()
+			.toList();
+		long elapsedMillis = sale.running() ? millis(sale, Instant.now())
+				: finishMillis(sale, buyers.stream()).max(Comparator.naturalOrder()).orElse(0L);
+		return new SaleView(sale, show, buyers.size(), outcomes, soldByInstance, ticketMillis, elapsedMillis);
+	}
+
+	private static Stream<Long> finishMillis(Sale sale, Stream<Buyer> buyers) {
+		return buyers.map(Buyer::finishedAt).filter(Objects::nonNull).map((time) -> millis(sale, time));
 	}
 
 	private static long millis(Sale sale, Instant time) {
@@ -83,7 +81,7 @@ record SaleView(Sale sale, Show show, int buyers, Map<Outcome, Integer> outcomes
 			return new Result(Level.INFO, "Selling " + type + " to " + this.buyers + " buyers…");
 		}
 		List<String> problems = new ArrayList<>();
-		addProblem(problems, Outcome.ABANDONED, "Buyers not served because their instance stopped");
+		addProblem(problems, Outcome.ABANDONED, "Buyers not served because their instance stopped or timed out");
 		addProblem(problems, Outcome.NO_QUORUM, "Purchases that failed for lack of a quorum");
 		addProblem(problems, Outcome.FAILED, "Purchases that failed with an error");
 		Level level = !this.show.isConsistent() ? Level.ERROR : problems.isEmpty() ? Level.SUCCESS : Level.WARNING;

@@ -5,12 +5,16 @@
 
 package io.github.redlock.sample.demo;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 
 import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus;
+import io.github.redlock.sample.Show;
 import io.github.redlock.sample.ShowRepository;
 import io.github.redlock.sample.demo.EventLog.Event;
 import io.github.redlock.sample.demo.EventLog.Level;
@@ -19,6 +23,8 @@ import io.github.redlock.sample.demo.SaleView.Result;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -27,6 +33,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
@@ -76,9 +83,7 @@ class SaleScenarioTests {
 	}
 
 	private void addTicket(Sale sale, int buyer, int available) {
-		ShowRepository shows = this.context.getBean(ShowRepository.class);
-		shows.setAvailable(sale.showName(), available);
-		shows.addTicket(sale.showName(), buyer, "buyer");
+		assertThat(this.sales.addPurchase(sale.showName(), buyer, available)).isTrue();
 	}
 
 	/** Run a sale in which each buyer gets a ticket, and return its result. */
@@ -86,7 +91,6 @@ class SaleScenarioTests {
 		Sale sale = start(locked, buyers);
 		for (int buyer = 1; buyer <= buyers; buyer++) {
 			addTicket(sale, buyer, available);
-			this.sales.setOutcome(sale, buyer, Outcome.SOLD);
 		}
 		this.scenario.advance("a");
 		return current().result();
@@ -134,7 +138,65 @@ class SaleScenarioTests {
 		this.repository.deleteInstance("b");
 		this.scenario.advance("a");
 		assertThat(current().result().level()).isEqualTo(Level.WARNING);
-		assertThat(current().result().text()).contains("their instance stopped: 1.", "lack of a quorum: 1.");
+		assertThat(current().result().text()).contains("their instance stopped or timed out: 1.",
+				"lack of a quorum: 1.");
+	}
+
+	@Test
+	void buyersOfResumedInstanceCannotChangeFinishedSale() throws InterruptedException {
+		Sale sale = start(false, 6);
+		List.of(1, 3, 5).forEach((buyer) -> addTicket(sale, buyer, 99 - buyer / 2));
+		setLastSeen("b", 6);
+		this.scenario.advance("a");
+		SaleView finished = current();
+		assertThat(finished.outcomes()).isEqualTo(Map.of(Outcome.SOLD, 3, Outcome.ABANDONED, 3));
+		setLastSeen("b", 0);
+		ShowRepository shows = this.context.getBean(ShowRepository.class);
+		DemoTicketService tickets = new DemoTicketService(mock(), shows, this.sales, mock());
+		assertThat(tickets.sellWithoutLock(sale.showName(), 2)).isFalse();
+		assertThat(tickets.sell(sale.showName(), 4)).isFalse();
+		this.sales.setOutcome(sale, 6, Outcome.REJECTED);
+		assertThat(current()).isEqualTo(finished);
+		assertThat(shows.find(sale.showName())).isEqualTo(new Show(sale.showName(), 100, 97, 3));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "true, SOLD, 1", "false, ABANDONED, 0" })
+	void saleWaitsForUncommittedPurchaseOfSuspendedInstance(boolean commits, Outcome outcome, int sold) {
+		Sale sale = start(true, 2);
+		this.sales.setOutcome(sale, 1, Outcome.REJECTED);
+		setLastSeen("b", 6);
+		new TransactionTemplate(this.context.getBean(JdbcTransactionManager.class)).executeWithoutResult((status) -> {
+			addTicket(sale, 2, 99);
+			// Another thread uses another connection, as instance A would.
+			assertThat(CompletableFuture.supplyAsync(() -> this.sales.finishIfComplete(sale)).join()).isFalse();
+			if (!commits) {
+				status.setRollbackOnly();
+			}
+		});
+		assertThat(this.sales.finishIfComplete(sale)).isTrue();
+		assertThat(current().outcomes()).isEqualTo(Map.of(Outcome.REJECTED, 1, outcome, 1));
+		assertThat(current().show()).isEqualTo(new Show(sale.showName(), 100, 100 - sold, sold));
+	}
+
+	@Test
+	void purchaseIsStoredCompletelyAfterWaitingForAnotherPurchase() {
+		Sale sale = start(false, 2);
+		JdbcClient jdbc = this.context.getBean(JdbcClient.class);
+		// On a busy machine, the test can need more than H2's two seconds to commit.
+		jdbc.sql("SET DEFAULT_LOCK_TIMEOUT 30000").update();
+		FutureTask<Boolean> second = new FutureTask<>(() -> this.sales.addPurchase(sale.showName(), 2, 98));
+		new TransactionTemplate(this.context.getBean(JdbcTransactionManager.class)).executeWithoutResult((status) -> {
+			addTicket(sale, 1, 99);
+			new Thread(second).start();
+			await().until(() -> jdbc.sql("SELECT 1 FROM INFORMATION_SCHEMA.SESSIONS WHERE BLOCKER_ID IS NOT NULL")
+				.query(Integer.class)
+				.optional()
+				.isPresent());
+		});
+		assertThat(second).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(true);
+		assertThat(current().outcomes()).isEqualTo(Map.of(Outcome.SOLD, 2));
+		assertThat(current().show()).isEqualTo(new Show(sale.showName(), 100, 98, 2));
 	}
 
 	@Test
@@ -148,7 +210,7 @@ class SaleScenarioTests {
 			assertThat(current().sale().running()).isTrue();
 			setLastSeen("b", 6);
 			this.scenario.advance("a");
-			assertThat(current().result().text()).endsWith("their instance stopped: 1.");
+			assertThat(current().result().text()).endsWith("their instance stopped or timed out: 1.");
 			assertThat(this.repository.findInstances()).extracting(InstanceView::id).doesNotContain("b");
 		});
 	}
