@@ -82,6 +82,16 @@ class DemoRepository {
 	}
 
 	/**
+	 * Store further progress of an instance's run.
+	 * @return {@code false} if another instance has replaced that run
+	 */
+	boolean updateFencingProgress(String instance, ScenarioProgress progress) {
+		return this.jdbc.sql("UPDATE demo_fencing SET progress = ? WHERE instance = ?")
+			.params(this.json.writeValueAsString(progress), instance)
+			.update() > 0;
+	}
+
+	/**
 	 * Return the progress of the latest fencing scenario. A scenario has failed if its
 	 * instance stopped before the end.
 	 */

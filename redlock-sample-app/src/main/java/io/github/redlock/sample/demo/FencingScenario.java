@@ -127,7 +127,8 @@ class FencingScenario {
 
 	private void run(LockHandle scenarioLock) {
 		try {
-			update((previous) -> NOT_STARTED.start());
+			this.progress = NOT_STARTED.start();
+			this.repository.saveFencingProgress(this.instance.id(), this.progress);
 			runSteps();
 			update(ScenarioProgress::finish);
 		}
@@ -137,7 +138,8 @@ class FencingScenario {
 		catch (RuntimeException ex) {
 			// A stop interrupts the acquisition. The other instances report the stop.
 			if (!this.executor.isStopped()) {
-				update((current) -> current.fail("Scenario failed: " + ex.getMessage()));
+				this.repository.updateFencingProgress(this.instance.id(),
+						this.progress.fail("Scenario failed: " + ex.getMessage()));
 			}
 		}
 		finally {
@@ -239,10 +241,14 @@ class FencingScenario {
 	/**
 	 * Store the progress of the scenario. No synchronization is needed because only the
 	 * thread that runs the scenario calls this method.
+	 * @throws IllegalStateException to end this run if another instance has replaced it,
+	 * which can happen while this instance is suspended
 	 */
 	private void update(UnaryOperator<ScenarioProgress> operation) {
 		this.progress = operation.apply(this.progress);
-		this.repository.saveFencingProgress(this.instance.id(), this.progress);
+		if (!this.repository.updateFencingProgress(this.instance.id(), this.progress)) {
+			throw new IllegalStateException("Another instance has replaced this run");
+		}
 	}
 
 }

@@ -115,6 +115,19 @@ class FencingScenarioTests {
 		assertThat(firstStep()).startsWith("Scenario failed: ");
 	}
 
+	@Test
+	void resumedInstanceLeavesResultOfLaterRunAlone() {
+		ScenarioProgress later = RUNNING.withStep(6, "Rejected", StepState.REJECTED).finish();
+		LockHandle lock = mock();
+		given(this.redlock.acquire(eq(SHOW_LOCK), any(LockOptions.class))).willAnswer((call) -> {
+			this.repository.saveFencingProgress("b", later);
+			return lock;
+		});
+		runScenario();
+		assertThat(progress()).isEqualTo(later);
+		then(lock).should().release();
+	}
+
 	private void assertStartFails(LockNotAcquiredException cause, String message) {
 		willThrow(cause).given(this.redlock).acquire(eq(SCENARIO_LOCK), any(LockOptions.class));
 		assertThatExceptionOfType(DemoConflictException.class).isThrownBy(this.scenario::start)
