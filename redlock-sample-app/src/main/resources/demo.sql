@@ -19,6 +19,7 @@ CREATE TABLE demo_event (
 
 CREATE TABLE demo_fencing (
 	id INT PRIMARY KEY CHECK (id = 1),
+	run UUID NOT NULL,
 	instance VARCHAR(100) NOT NULL,
 	progress VARCHAR(1000000) NOT NULL
 );

@@ -7,6 +7,7 @@ package io.github.redlock.sample.demo;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 import io.github.redlock.sample.demo.EventLog.Event;
 import io.github.redlock.sample.demo.EventLog.Level;
@@ -75,19 +76,25 @@ class DemoRepository {
 			.list();
 	}
 
-	void saveFencingProgress(String instance, ScenarioProgress progress) {
-		this.jdbc.sql("MERGE INTO demo_fencing KEY (id) VALUES (1, ?, ?)")
-			.params(instance, this.json.writeValueAsString(progress))
+	/**
+	 * Replace the stored run of the fencing scenario.
+	 * @return the ID of the new run
+	 */
+	UUID saveFencingProgress(String instance, ScenarioProgress progress) {
+		UUID run = UUID.randomUUID();
+		this.jdbc.sql("MERGE INTO demo_fencing KEY (id) VALUES (1, ?, ?, ?)")
+			.params(run, instance, this.json.writeValueAsString(progress))
 			.update();
+		return run;
 	}
 
 	/**
-	 * Store further progress of an instance's run.
-	 * @return {@code false} if another instance has replaced that run
+	 * Store further progress of a run.
+	 * @return {@code false} if a later run has replaced that run
 	 */
-	boolean updateFencingProgress(String instance, ScenarioProgress progress) {
-		return this.jdbc.sql("UPDATE demo_fencing SET progress = ? WHERE instance = ?")
-			.params(this.json.writeValueAsString(progress), instance)
+	boolean updateFencingProgress(UUID run, ScenarioProgress progress) {
+		return this.jdbc.sql("UPDATE demo_fencing SET progress = ? WHERE run = ?")
+			.params(this.json.writeValueAsString(progress), run)
 			.update() > 0;
 	}
 

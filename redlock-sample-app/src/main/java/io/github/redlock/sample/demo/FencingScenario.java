@@ -7,7 +7,6 @@ package io.github.redlock.sample.demo;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 import io.github.redlock.LockContentionException;
 import io.github.redlock.LockHandle;
@@ -82,8 +81,6 @@ class FencingScenario {
 
 	private final EventLog log;
 
-	private volatile ScenarioProgress progress = NOT_STARTED;
-
 	FencingScenario(Redlock redlock, ShowRepository shows, DemoRepository repository, TransactionTemplate transaction,
 			DemoExecutor executor, LocalInstance instance, EventLog log) {
 		this.redlock = redlock;
@@ -127,10 +124,17 @@ class FencingScenario {
 
 	private void run(LockHandle scenarioLock) {
 		try {
-			this.progress = NOT_STARTED.start();
-			this.repository.saveFencingProgress(this.instance.id(), this.progress);
-			runSteps();
-			update(ScenarioProgress::finish);
+			complete(new FencingRun(this.repository, this.instance.id(), NOT_STARTED.start()));
+		}
+		finally {
+			scenarioLock.release();
+		}
+	}
+
+	private void complete(FencingRun run) {
+		try {
+			runSteps(run);
+			run.update(ScenarioProgress::finish);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -138,45 +142,41 @@ class FencingScenario {
 		catch (RuntimeException ex) {
 			// A stop interrupts the acquisition. The other instances report the stop.
 			if (!this.executor.isStopped()) {
-				this.repository.updateFencingProgress(this.instance.id(),
-						this.progress.fail("Scenario failed: " + ex.getMessage()));
+				run.fail("Scenario failed: " + ex.getMessage());
 			}
-		}
-		finally {
-			scenarioLock.release();
 		}
 	}
 
-	private void runSteps() throws InterruptedException {
-		startAcquisitionStep(0);
+	private void runSteps(FencingRun run) throws InterruptedException {
+		startAcquisitionStep(run, 0);
 		LockHandle lock = this.redlock.acquire(RESOURCE, NO_RENEWAL);
 		try {
 			this.repository.reset(SHOW);
-			completeStep(0, "The lock has fencing token " + lock.fencingToken() + ".");
-			startStep(1);
+			completeStep(run, 0, "The lock has fencing token " + lock.fencingToken() + ".");
+			startStep(run, 1);
 			int available = this.shows.find(SHOW).available();
-			completeStep(1, "Client A reads " + available + " available seats.");
-			startStep(2);
-			completeStep(2, "This simulates a slow remote call.");
-			startStep(3);
+			completeStep(run, 1, "Client A reads " + available + " available seats.");
+			startStep(run, 2);
+			completeStep(run, 2, "This simulates a slow remote call.");
+			startStep(run, 3);
 			this.redlock.forceRelease(RESOURCE);
-			completeStep(3, "The keys disappear, as in a failover. Client A is not notified.");
-			startAcquisitionStep(4);
-			completeStep(4, sellAsClientB());
-			startStep(5);
-			completeStep(5,
+			completeStep(run, 3, "The keys disappear, as in a failover. Client A is not notified.");
+			startAcquisitionStep(run, 4);
+			completeStep(run, 4, sellAsClientB());
+			startStep(run, 5);
+			completeStep(run, 5,
 					"Client A considers its lock " + (lock.isValid() ? "valid" : "lost")
 							+ " and tries to sell one seat by setting the available seats to " + (available - 1)
 							+ ". That would put the " + SEATS_OF_CLIENT_B + " seats that client B sold on sale again.");
-			startStep(6);
-			attemptStaleWrite(lock, available - 1);
+			startStep(run, 6);
+			attemptStaleWrite(run, lock, available - 1);
 		}
 		finally {
 			lock.release();
 		}
 	}
 
-	private void attemptStaleWrite(LockHandle lock, int available) {
+	private void attemptStaleWrite(FencingRun run, LockHandle lock, int available) {
 		try {
 			this.transaction.executeWithoutResult((status) -> {
 				// Callbacks and annotated methods make this call automatically.
@@ -184,12 +184,12 @@ class FencingScenario {
 				this.shows.setAvailable(SHOW, available);
 				this.shows.addTicket(SHOW, SEATS_OF_CLIENT_B + 1, "client A");
 			});
-			update((current) -> current.fail("The database unexpectedly accepted the stale write."));
+			run.update((current) -> current.fail("The database unexpectedly accepted the stale write."));
 			this.log.add(Level.ERROR, "The database unexpectedly accepted the stale write from client A");
 		}
 		catch (LockLostException ex) {
 			String text = compareInventories(available) + " Client A receives this error: " + ex.getMessage() + ".";
-			update((current) -> current.withStep(STEPS.size() - 1, text, StepState.REJECTED));
+			run.update((current) -> current.withStep(STEPS.size() - 1, text, StepState.REJECTED));
 			this.log.add(Level.SUCCESS, "Rejected stale write from client A, token " + lock.fencingToken());
 		}
 	}
@@ -217,38 +217,25 @@ class FencingScenario {
 		});
 	}
 
-	private void startAcquisitionStep(int step) {
+	private void startAcquisitionStep(FencingRun run, int step) {
 		String text = this.redlock.inspect(RESOURCE)
 			.map((held) -> "Waiting up to " + TIMEOUT.toSeconds() + " seconds, because " + RESOURCE + " is held by "
 					+ String.join(", ", held.owners()) + ".")
 			.orElse("");
-		update((current) -> current.withStep(step, text, StepState.RUNNING));
+		run.update((current) -> current.withStep(step, text, StepState.RUNNING));
 	}
 
-	private void startStep(int step) {
-		update((current) -> current.withStep(step, "", StepState.RUNNING));
+	private void startStep(FencingRun run, int step) {
+		run.update((current) -> current.withStep(step, "", StepState.RUNNING));
 	}
 
 	/**
 	 * Publish the result of a step and pause so that the user can read it.
 	 */
-	private void completeStep(int step, String text) throws InterruptedException {
-		update((current) -> current.withStep(step, text, StepState.RUNNING));
+	private void completeStep(FencingRun run, int step, String text) throws InterruptedException {
+		run.update((current) -> current.withStep(step, text, StepState.RUNNING));
 		Thread.sleep(STEP_DELAY_MILLIS);
-		update((current) -> current.withStep(step, text, StepState.DONE));
-	}
-
-	/**
-	 * Store the progress of the scenario. No synchronization is needed because only the
-	 * thread that runs the scenario calls this method.
-	 * @throws IllegalStateException to end this run if another instance has replaced it,
-	 * which can happen while this instance is suspended
-	 */
-	private void update(UnaryOperator<ScenarioProgress> operation) {
-		this.progress = operation.apply(this.progress);
-		if (!this.repository.updateFencingProgress(this.instance.id(), this.progress)) {
-			throw new IllegalStateException("Another instance has replaced this run");
-		}
+		run.update((current) -> current.withStep(step, text, StepState.DONE));
 	}
 
 }

@@ -20,6 +20,8 @@ import io.github.redlock.sample.demo.ScenarioProgress.StepState;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
@@ -115,12 +117,13 @@ class FencingScenarioTests {
 		assertThat(firstStep()).startsWith("Scenario failed: ");
 	}
 
-	@Test
-	void resumedInstanceLeavesResultOfLaterRunAlone() {
+	@ParameterizedTest
+	@ValueSource(strings = { "a", "b" })
+	void resumedInstanceLeavesResultOfLaterRunAlone(String instanceOfLaterRun) {
 		ScenarioProgress later = RUNNING.withStep(6, "Rejected", StepState.REJECTED).finish();
 		LockHandle lock = mock();
 		given(this.redlock.acquire(eq(SHOW_LOCK), any(LockOptions.class))).willAnswer((call) -> {
-			this.repository.saveFencingProgress("b", later);
+			this.repository.saveFencingProgress(instanceOfLaterRun, later);
 			return lock;
 		});
 		runScenario();
