@@ -4,7 +4,7 @@
  */
 
 /**
- * What blocking and reactive transactions have in common: the locks that one of them
+ * Classes that blocking and reactive transactions share: the locks that one of them
  * keeps, and the warnings about code that can lose updates.
  */
 @NullMarked
