@@ -20,7 +20,6 @@
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter</artifactId>
-			<version>${oldest.spring-boot.version}</version>
 		</dependency>
 		<dependency>
 			<groupId>io.github.redlock</groupId>
@@ -29,7 +28,6 @@
 		<dependency>
 			<groupId>redis.clients</groupId>
 			<artifactId>jedis</artifactId>
-			<version>${oldest.jedis.version}</version>
 			<!-- The library uses plain sockets, and these libraries would activate auto-configurations. -->
 			<exclusions>
 				<exclusion>
@@ -103,39 +101,6 @@
 	</build>
 
 	<profiles>
-		<profile>
-			<!-- As in the autoconfigure module, so that the allowlist is checked with the current versions. -->
-			<id>current-versions</id>
-			<activation>
-				<file>
-					<exists>${basedir}/src</exists>
-				</file>
-			</activation>
-			<dependencies>
-				<dependency>
-					<groupId>org.springframework.boot</groupId>
-					<artifactId>spring-boot-starter</artifactId>
-				</dependency>
-				<dependency>
-					<groupId>redis.clients</groupId>
-					<artifactId>jedis</artifactId>
-					<exclusions>
-						<exclusion>
-							<groupId>org.apache.commons</groupId>
-							<artifactId>commons-pool2</artifactId>
-						</exclusion>
-						<exclusion>
-							<groupId>org.json</groupId>
-							<artifactId>json</artifactId>
-						</exclusion>
-						<exclusion>
-							<groupId>com.google.code.gson</groupId>
-							<artifactId>gson</artifactId>
-						</exclusion>
-					</exclusions>
-				</dependency>
-			</dependencies>
-		</profile>
 		<profile>
 			<id>release</id>
 			<build>

@@ -26,7 +26,7 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           gpg-private-key: ${{ secrets.GPG_PRIVATE_KEY }}
       - name: Check the namespace and the tag, and build the signed bundle
         run: scripts/bundle.sh "$GITHUB_REF_NAME"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the starter once and tests the same jars with different Spring Boot, Java and Redis versions. The results are
+# Builds the starter once and tests the same jars with different Redis versions. The results are
 # printed as a table and saved to target/table.md. Each row runs one suite on real servers:
 #
 #   bare         the application in this directory, with only the starter, and so without Spring Data Redis
@@ -7,26 +7,21 @@
 #   nodes        the precompiled Redis node tests of the main build
 #   production   an application with Security, JPA, Redis caches and sessions, Prometheus, tracing and a filter that locks
 #
-# Only the oldest and the newest Spring Boot have a production row, and a row for each suite of side-effects/run.sh.
+# Each suite of side-effects/run.sh also has a row.
 #
 # Usage:
 #   verification/compatibility/run.sh           run all rows
-#   verification/compatibility/run.sh '^3.5'    run the rows whose label matches (each label is printed before its row runs)
+#   verification/compatibility/run.sh valkey    run the rows whose label matches (each label is printed before its row runs)
 #
 # Environment:
-#   JAVA_HOMES      space-separated JDK directories (default: the JDK of the build, and JDK 17 and 25 in /usr/lib/jvm)
 #   SERVERS         the directory created by scripts/servers.sh (default: target/servers)
 #   EXCLUDED_TAGS   the tags of the node tests to skip, such as "long" (default: none)
 set -euo pipefail
 cd "$(dirname "$0")"
 
 filter=${1:-.}
-boots=(3.5.16 4.0.11 4.1.4 4.2.1)
-newest=4.2.1
-build_java=${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v javac)")")")}
+boot=$(sed -n 's:.*<spring-boot.version>\(.*\)</.*:\1:p' ../../pom.xml)
 shopt -s nullglob
-installed=$(realpath "$build_java" /usr/lib/jvm/*-{17,25}-* | sort -u | xargs)
-read -r -a homes <<< "${JAVA_HOMES:-$installed}"
 servers=$(realpath -m "${SERVERS:-../../target/servers}")
 # Install into a private repository to leave the user's local Maven repository unchanged.
 maven=(../../mvnw -Dmaven.repo.local="$PWD/target/repository"
@@ -45,13 +40,11 @@ is_documented() {
 	grep -qE "^\| $boot \|.*\| $jedis \| ${lettuce/#-/.*} \|.* ${server%.*}" ../../docs/reference/compatibility.md
 }
 
-# run <java home> <boot version> <suite> <server executable or ""> [maven option]...
+# run <suite> <server executable or ""> [maven option]...
 run() {
-	local home=$1 boot=$2 kind=$3 server=$4
-	shift 4
-	local label
-	label="$boot java-$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release") $kind"
-	label+=" ${server:+$(basename "$(dirname "$server")")} $*"
+	local kind=$1 server=$2
+	shift 2
+	local label="$kind ${server:+$(basename "$(dirname "$server")")} $*"
 	[[ $label =~ $filter ]] || return 0
 	echo "$label" >&2
 	matched=1
@@ -59,18 +52,14 @@ run() {
 	rm -f "$versions"
 	# As in the main build, the test JVMs are too short-lived to benefit from the optimizing compiler.
 	local jvm="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dversions.file=$versions"
-	local options=("-Dspring-boot.version=$boot" "-DargLine=$jvm${server:+ -Dredis.server=$server}")
-	[[ $boot != "$newest" ]] || options+=(-Pstyle-checks)
+	local options=(-Pstyle-checks "-Dspring-boot.version=$boot" "-DargLine=$jvm${server:+ -Dredis.server=$server}")
 	case $kind in
 		bare) options+=(-Dbare) ;;
 		nodes) options+=(-Pnodes "-DexcludedGroups=${EXCLUDED_TAGS:-}") ;;
-		production)
-			options+=(-Dbare -Pproduction '-Dtest=VersionTests,ProductionTests')
-			[[ $boot == 3.* ]] || options+=(-Pproduction-4)
-			;;
+		production) options+=(-Dbare -Pproduction '-Dtest=VersionTests,ProductionTests') ;;
 	esac
 	local result=passed start=$SECONDS
-	JAVA_HOME=$home "${maven[@]}" "${options[@]}" "$@" test > "$log" 2>&1 || result="FAILED, see $log"
+	"${maven[@]}" "${options[@]}" "$@" test > "$log" 2>&1 || result="FAILED, see $log"
 	[[ $result != passed ]] || is_documented "$versions" || result="FAILED, not listed on the compatibility page"
 	if [[ $result != passed ]]; then
 		failed=1
@@ -82,7 +71,7 @@ run() {
 	echo "| $(cat "$versions" 2> /dev/null || echo "$boot | | | | |") | $kind | $count $result in $((SECONDS - start))s |" | tee -a "$table"
 }
 
-JAVA_HOME=$build_java ../../mvnw "${maven[@]:1}" -q -f ../.. install -DskipTests -pl redlock-spring-boot-starter -am
+../../mvnw "${maven[@]:1}" -q -f ../.. install -DskipTests -pl redlock-spring-boot-starter -am
 
 {
 	echo "| Spring Boot | Java | Spring Data Redis | Jedis | Lettuce | server | tests | result |"
@@ -91,31 +80,24 @@ JAVA_HOME=$build_java ../../mvnw "${maven[@]:1}" -q -f ../.. install -DskipTests
 
 # These checks do not depend on timing, so they use the processors while the other rows wait for their servers.
 declare -A side_effects
-for row in {"${boots[0]}","$newest"}\ {side-effects,side-effects-feign,displaced-jedis}; do
+for row in side-effects side-effects-feign displaced-jedis; do
 	[[ $row =~ $filter ]] || continue
-	nice -n 19 side-effects/run.sh "${row#* }" "${row% *}" "${maven[@]}" &
+	nice -n 19 side-effects/run.sh "$row" "$boot" "${maven[@]}" &
 	side_effects[$row]=$!
 done
-for boot in "${boots[@]}"; do
-	run "$build_java" "$boot" bare ""
-	for home in "${homes[@]}"; do
-		run "$home" "$boot" full ""
-	done
-	run "$build_java" "$boot" nodes ""
-done
-for boot in "${boots[0]}" "$newest"; do
-	run "$build_java" "$boot" production ""
+for kind in bare full nodes production; do
+	run $kind ""
 done
 for kind in full nodes; do
 	for server in "$servers"/*/redis-server; do
-		run "$build_java" "$newest" $kind "$server"
+		run $kind "$server"
 	done
 done
 for row in "${!side_effects[@]}"; do
 	matched=1
 	result=passed
 	wait "${side_effects[$row]}" || { result=FAILED failed=1; }
-	echo "| ${row% *} | | | | | | ${row#* } | $result |" | tee -a "$table"
+	echo "| $boot | | | | | | $row | $result |" | tee -a "$table"
 done
 if (( !matched )); then
 	echo "No row matches '$filter'." >&2

@@ -14,7 +14,7 @@
 	<version>1</version>
 
 	<properties>
-		<java.version>21</java.version>
+		<java.version>25</java.version>
 		<!-- The tested version. It also selects the reachability metadata of the drivers. -->
 		<native-build-tools-plugin.version>1.1.18</native-build-tools-plugin.version>
 	</properties>

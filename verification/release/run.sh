@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Stages the release artifacts in target/staging. Then builds the application in this directory against them, with Maven
-# and with Gradle, and runs the builds on a real server. Gradle uses the oldest and the current Spring Boot, and fails if
-# the library changes a version that Spring Boot manages.
+# and with Gradle, and runs the builds on a real server. Gradle fails if the library changes
+# a version that Spring Boot manages.
 #
 # Usage:
 #   verification/release/run.sh [Maven option for the staging build]...
@@ -48,13 +48,11 @@ cp -r "$root/target/staging/." target/repository
 	"-Dmaven.repo.local.tail=${MAVEN_REPOSITORY:-$HOME/.m2/repository}"
 run java -jar target/consumer-1.jar
 
-for property in oldest.spring-boot.version spring-boot.version; do
-	boot=$(sed -n "s:.*<$property>\(.*\)</.*:\1:p" "$root/pom.xml")
-	"${GRADLE:-gradle}" --quiet --no-daemon --project-cache-dir target/gradle-cache checkManagedVersions installDist \
-		"-PredlockVersion=$version" "-PbootVersion=$boot"
-	if ls target/gradle/install/consumer/lib | grep -E '^(commons-pool2|gson|json)-[0-9]'; then
-		echo "The published starter must exclude these libraries from Jedis, as its profile current-versions does." >&2
-		exit 1
-	fi
-	run target/gradle/install/consumer/bin/consumer
-done
+boot=$(sed -n 's:.*<spring-boot.version>\(.*\)</.*:\1:p' "$root/pom.xml")
+"${GRADLE:-gradle}" --quiet --no-daemon --project-cache-dir target/gradle-cache checkManagedVersions installDist \
+	"-PredlockVersion=$version" "-PbootVersion=$boot"
+if ls target/gradle/install/consumer/lib | grep -E '^(commons-pool2|gson|json)-[0-9]'; then
+	echo "The published starter must exclude these libraries from Jedis." >&2
+	exit 1
+fi
+run target/gradle/install/consumer/bin/consumer

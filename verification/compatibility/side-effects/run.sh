@@ -57,7 +57,6 @@ expect_refusal() {
 # OpenFeign would drop the parameters of a record if the starter brought Spring Data.
 check_feign() {
 	sources+=("$here/FeignProbe.java")
-	[[ $boot != 3.* ]] || maven+=(-Dspring-cloud.version=2025.0.0)
 	compare feign starter --spring.main.sources=com.example.FeignProbe --server.address=127.0.0.1 --server.port=0
 	if ! grep -qxF 'server received {customer=ann, limit=10}' "$out/feign,starter.txt"; then
 		echo "$boot feign,starter: the server did not receive the parameters. See $out/feign,starter.txt"
@@ -92,7 +91,6 @@ elif [[ $suite == displaced-jedis ]]; then
 	compare indirect-jedis starter,own-jedis $address
 else
 	for application in lettuce lettuce-pool caffeine dbcp2 jpa data-jdbc kafka; do
-		[[ $application != kafka || $boot == 3.* ]] || application=kafka-4
 		compare "$application" starter
 	done
 	check_shiro

@@ -104,9 +104,7 @@ public sealed class RedlockEndpoint {
 	 * @return the locks, or {@code null} (not found) if there is no such set or view
 	 */
 	@ReadOperation
-	@SuppressWarnings("deprecation") // Spring Boot 3.5 ignores JSpecify's annotation.
-	public @Nullable LocksDescription locks(@Selector String set, @Selector String view,
-			@org.springframework.lang.Nullable String prefix) {
+	public @Nullable LocksDescription locks(@Selector String set, @Selector String view, @Nullable String prefix) {
 		String start = (prefix != null) ? prefix : "";
 		return view.equals("locks") ? describe(set, (redlock) -> redlock.findLocks(start, MAX_LOCKS + 1), () -> null)
 				: null;

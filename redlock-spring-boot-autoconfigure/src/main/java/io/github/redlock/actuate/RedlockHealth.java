@@ -22,7 +22,7 @@ import io.github.redlock.internal.client.Proxies;
 import io.github.redlock.internal.core.node.LockNode.Pause;
 
 /**
- * The health of a node set, independent of the Spring Boot version.
+ * The health of a node set.
  * <p>
  * Only the health details are API. This class can change in a minor release.
  *

@@ -12,8 +12,8 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
 /**
- * Health indicator for a {@link Redlock} on Spring Boot 4. The status is {@code UP} while
- * a quorum of nodes is available, unless locked transactions cannot be fenced. See
+ * Health indicator for a {@link Redlock}. The status is {@code UP} while a quorum of
+ * nodes is available, unless locked transactions cannot be fenced. See
  * {@link RedlockHealth} for the details.
  *
  * @since 1.0.0

@@ -31,9 +31,9 @@ import org.springframework.util.ClassUtils;
  * </pre>
  * <p>
  * The locks of this registry behave like those from {@link Redlock#getLock(String)} and
- * are renewed until they are unlocked. With Spring Integration 7, the locks also
- * implement {@link DistributedLock}. A TTL that is passed to a {@code DistributedLock}
- * method limits how long a resource stays locked after the holder's process dies.
+ * are renewed until they are unlocked. They also implement {@link DistributedLock}. A TTL
+ * that is passed to a {@code DistributedLock} method limits how long a resource stays
+ * locked after the holder's process dies.
  * <p>
  * Spring Integration's leader election reenters its lock periodically as a heartbeat.
  * Reentering a lock therefore extends the lock on the nodes. A successful extension
@@ -46,13 +46,6 @@ import org.springframework.util.ClassUtils;
  * @since 1.0.0
  */
 public final class RedlockLockRegistry implements LockRegistry<Lock> {
-
-	/**
-	 * Whether {@link DistributedLock}, added in Spring Integration 7, is present.
-	 */
-	private static final boolean DISTRIBUTED_LOCKS = ClassUtils.isPresent(
-			"org.springframework.integration.support.locks.DistributedLock",
-			RedlockLockRegistry.class.getClassLoader());
 
 	private final Redlock redlock;
 
@@ -77,27 +70,26 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 	 * name is too long for a {@link Redlock}
 	 */
 	@Override
-	public Lock obtain(Object lockKey) {
+	public DistributedLock obtain(Object lockKey) {
 		if (!(lockKey instanceof String key)) {
 			throw new IllegalArgumentException(
 					"The lock key must be a string, but its type is " + ClassUtils.getDescriptiveType(lockKey));
 		}
 		String resource = this.name + ':' + LockRules.require("lockKey", key, LockRules::length);
-		return DISTRIBUTED_LOCKS ? new WithTtl(this.redlock, resource)
-				: new ConfirmingLock(this.redlock, resource, LockOptions.defaults());
+		return new ConfirmingLock(this.redlock, resource, LockOptions.defaults());
 	}
 
 	/**
 	 * A lock that extends itself each time it is reentered. The extension confirms that
 	 * the lock is still held on the nodes.
 	 */
-	private static class ConfirmingLock implements Lock {
+	private static final class ConfirmingLock implements DistributedLock {
 
 		private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
 
-		final Redlock redlock;
+		private final Redlock redlock;
 
-		final String resource;
+		private final String resource;
 
 		private final Lock delegate;
 
@@ -137,32 +129,6 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 		}
 
 		@Override
-		public void unlock() {
-			this.delegate.unlock();
-		}
-
-		@Override
-		public Condition newCondition() {
-			return this.delegate.newCondition();
-		}
-
-	}
-
-	/**
-	 * A lock that accepts a TTL for each acquisition. This class is loaded only if Spring
-	 * Integration provides the {@link DistributedLock} interface.
-	 */
-	private static final class WithTtl extends ConfirmingLock implements DistributedLock {
-
-		private WithTtl(Redlock redlock, String resource) {
-			super(redlock, resource, LockOptions.defaults());
-		}
-
-		private Lock withTtl(Duration ttl) {
-			return new ConfirmingLock(this.redlock, this.resource, LockOptions.defaults().withTtl(ttl));
-		}
-
-		@Override
 		public void lock(Duration ttl) {
 			withTtl(ttl).lock();
 		}
@@ -170,6 +136,20 @@ public final class RedlockLockRegistry implements LockRegistry<Lock> {
 		@Override
 		public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
 			return withTtl(ttl).tryLock(TimeUnit.NANOSECONDS.convert(waitTime), TimeUnit.NANOSECONDS);
+		}
+
+		private Lock withTtl(Duration ttl) {
+			return new ConfirmingLock(this.redlock, this.resource, LockOptions.defaults().withTtl(ttl));
+		}
+
+		@Override
+		public void unlock() {
+			this.delegate.unlock();
+		}
+
+		@Override
+		public Condition newCondition() {
+			return this.delegate.newCondition();
 		}
 
 	}

@@ -25,8 +25,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Auto-configuration for the {@link RedlockHealthIndicator} on Spring Boot 4. If there
- * are several node sets, a composite contributor reports each set separately. Set
+ * Auto-configuration for the {@link RedlockHealthIndicator}. If there are several node
+ * sets, a composite contributor reports each set separately. Set
  * {@code management.health.redlock.enabled=false} to disable the indicator.
  *
  * @since 1.0.0

@@ -42,13 +42,12 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 	 * class without a hint as absent, which would silently disable a safeguard such as
 	 * the guard of reactive transactions.
 	 */
-	private static final List<String> DETECTED_CLASSES = List.of(NodeDriver.JEDIS, NodeDriver.JEDIS_6,
+	private static final List<String> DETECTED_CLASSES = List.of(NodeDriver.JEDIS, NodeDriver.JEDIS_8,
 			"io.lettuce.core.RedisClient", "org.apache.commons.pool2.ObjectPool", LostConnectionCheck.REDIS_SESSIONS,
 			"reactor.core.publisher.Flux", "kotlinx.coroutines.reactor.MonoKt", "org.hibernate.Session",
 			"org.springframework.orm.jpa.EntityManagerHolder", "org.springframework.orm.jpa.JpaTransactionManager",
 			"org.postgresql.PGConnection",
-			"org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection",
-			"org.springframework.integration.support.locks.DistributedLock", NodeDriver.SPRING_DATA,
+			"org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection", NodeDriver.SPRING_DATA,
 			"org.mybatis.spring.SqlSessionHolder");
 
 	@Override
@@ -61,7 +60,7 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 		registerProperties(hints.reflection());
 		registerConnections(hints);
 		registerSpringInternals(hints.reflection());
-		registerHealth(hints, classLoader);
+		registerHealth(hints.reflection());
 	}
 
 	private static void registerProperties(ReflectionHints hints) {
@@ -100,17 +99,10 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 		hints.registerType(SimpleAsyncTaskExecutor.class, (type) -> type.withField("taskDecorator"));
 	}
 
-	private static void registerHealth(RuntimeHints hints, @Nullable ClassLoader classLoader) {
+	private static void registerHealth(ReflectionHints hints) {
 		// Jackson writes these values as health details.
-		new BindingReflectionHintsRegistrar().registerReflectionHints(hints.reflection(), RedlockHealth.class,
+		new BindingReflectionHintsRegistrar().registerReflectionHints(hints, RedlockHealth.class,
 				RedlockHealth.State.class, RedlockStatus.FailureReason.class);
-		// The health indicator for Spring Boot 3.5 is a proxy.
-		if (ClassUtils.isPresent(RedlockBoot3HealthAutoConfiguration.INDICATOR, classLoader)) {
-			hints.proxies().registerJdkProxy(TypeReference.of(RedlockBoot3HealthAutoConfiguration.INDICATOR));
-			hints.reflection()
-				.registerType(TypeReference.of(RedlockBoot3HealthAutoConfiguration.BUILDER),
-						MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS, MemberCategory.INVOKE_PUBLIC_METHODS);
-		}
 	}
 
 }

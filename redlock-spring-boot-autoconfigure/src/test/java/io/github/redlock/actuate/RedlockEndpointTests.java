@@ -121,14 +121,6 @@ class RedlockEndpointTests {
 		}
 	}
 
-	/** Spring Boot 3.5 would otherwise answer a request without a prefix with 400. */
-	@Test
-	void prefixHasAnnotationThatEverySupportedSpringBootReads() throws NoSuchMethodException {
-		assertThat(RedlockEndpoint.class.getMethod("locks", String.class, String.class, String.class)
-			.getParameterAnnotations()[2]).extracting((annotation) -> annotation.annotationType().getName())
-			.contains("org.springframework.lang.Nullable");
-	}
-
 	@ParameterizedTest
 	@CsvSource({ "1000, false", "1001, true" })
 	void listsAtMostOneThousandLocks(int count, boolean truncated) {

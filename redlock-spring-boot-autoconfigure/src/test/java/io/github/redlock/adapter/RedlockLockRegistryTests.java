@@ -45,7 +45,7 @@ class RedlockLockRegistryTests {
 	void lockWithTtlIsRenewedUntilItIsUnlocked() {
 		FakeCluster cluster = new FakeCluster(3);
 		try (DefaultRedlock redlock = cluster.client()) {
-			DistributedLock lock = (DistributedLock) new RedlockLockRegistry(redlock, "orders").obtain("1");
+			DistributedLock lock = new RedlockLockRegistry(redlock, "orders").obtain("1");
 			lock.lock(Duration.ofSeconds(5));
 			cluster.time().advance(Duration.ofMinutes(1));
 			assertThat(cluster.holding("orders:1")).isEqualTo(3);
@@ -57,7 +57,7 @@ class RedlockLockRegistryTests {
 	void tryLockUsesGivenWaitTimeAndTtl() throws InterruptedException {
 		FakeCluster cluster = new FakeCluster(1);
 		cluster.node(0).hold("orders:1", "other-client", Duration.ofSeconds(6));
-		DistributedLock lock = (DistributedLock) new RedlockLockRegistry(cluster.client(), "orders").obtain("1");
+		DistributedLock lock = new RedlockLockRegistry(cluster.client(), "orders").obtain("1");
 		assertThat(lock.tryLock(2, TimeUnit.SECONDS)).isFalse();
 		assertThat(lock.tryLock(Duration.ofSeconds(3), Duration.ofSeconds(9))).isFalse();
 		assertThat(cluster.time().elapsed()).hasSeconds(5);

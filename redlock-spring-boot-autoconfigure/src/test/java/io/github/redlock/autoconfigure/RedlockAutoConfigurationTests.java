@@ -291,12 +291,12 @@ class RedlockAutoConfigurationTests {
 
 	@Test
 	void rejectsOldJedisOnlyIfListedNodesUseIt() {
-		ApplicationContextRunner old = this.runner.withClassLoader(new FilteredClassLoader(NodeDriver.JEDIS_6));
+		ApplicationContextRunner old = this.runner.withClassLoader(new FilteredClassLoader(NodeDriver.JEDIS_8));
 		old.withPropertyValues(THREE_NODES)
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
 				.isInstanceOf(RedlockConfigurationException.class)
-				.hasMessageContaining("Jedis 6.0 or later"));
+				.hasMessageContaining("Jedis 8.0 or later"));
 		old.withPropertyValues(THREE_NODES)
 			.withPropertyValues("redlock.client-type=lettuce")
 			.run((context) -> assertThat(context).hasNotFailed());

@@ -42,14 +42,13 @@ class RedlockRuntimeHintsTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "redis.clients.jedis.Connection", "redis.clients.jedis.SslOptions",
+	@ValueSource(strings = { "redis.clients.jedis.Connection", "redis.clients.jedis.PushConsumer",
 			"io.lettuce.core.RedisClient", "org.apache.commons.pool2.ObjectPool",
 			"org.springframework.session.data.redis.RedisSessionRepository", "reactor.core.publisher.Flux",
 			"kotlinx.coroutines.reactor.MonoKt", "org.hibernate.Session",
 			"org.springframework.orm.jpa.EntityManagerHolder", "org.springframework.orm.jpa.JpaTransactionManager",
 			"org.postgresql.PGConnection",
 			"org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection",
-			"org.springframework.integration.support.locks.DistributedLock",
 			"org.springframework.data.redis.connection.RedisConnectionFactory" })
 	void registersClassThatRevealsLibrary(String name) {
 		assertThat(this.reflection.onType(TypeReference.of(name))).accepts(hints(new StubClassLoader(name)));
@@ -93,17 +92,6 @@ class RedlockRuntimeHintsTests {
 	void registersResource(String name) {
 		assertThat(getClass().getClassLoader().getResource(name)).isNotNull();
 		assertThat(RuntimeHintsPredicates.resource().forResource(name)).accepts(this.hints);
-	}
-
-	@Test
-	void registersHealthIndicatorOnlyForSpringBoot3() {
-		TypeReference indicator = TypeReference.of(RedlockBoot3HealthAutoConfiguration.INDICATOR);
-		assertThat(RuntimeHintsPredicates.proxies()
-			.forInterfaces(indicator)
-			.and(this.reflection.onType(TypeReference.of(RedlockBoot3HealthAutoConfiguration.BUILDER))
-				.withMemberCategories(MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS, MemberCategory.INVOKE_PUBLIC_METHODS)))
-			.accepts(hints(new StubClassLoader(indicator.getName())))
-			.rejects(this.hints);
 	}
 
 }

@@ -53,15 +53,8 @@ public final class TestConnections {
 
 	/** Create a started factory whose connections expose their sockets. */
 	public static JedisConnectionFactory factory(RedisStandaloneConfiguration server, JedisClientConfiguration client) {
-		JedisConnectionFactory factory = new JedisConnectionFactory(server, client) {
-
-			/** Override the getter, because Spring Data Redis 3.5 has no such setter. */
-			@Override
-			public boolean isUseUnifiedJedis() {
-				return false;
-			}
-
-		};
+		JedisConnectionFactory factory = new JedisConnectionFactory(server, client);
+		factory.setUseUnifiedJedis(false);
 		factory.afterPropertiesSet();
 		return factory;
 	}

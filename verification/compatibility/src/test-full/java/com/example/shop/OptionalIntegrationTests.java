@@ -23,14 +23,12 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-import org.springframework.boot.SpringBootVersion;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Tests the optional integrations: web requests, reactive methods and Actuator.
@@ -61,14 +59,6 @@ class OptionalIntegrationTests {
 			return result;
 		}
 
-	}
-
-	/**
-	 * Spring Boot 3 registers a Redis health indicator whenever Spring Data Redis is
-	 * present.
-	 */
-	private static boolean isSpringBoot3() {
-		return SpringBootVersion.getVersion().startsWith("3.");
 	}
 
 	@BeforeEach
@@ -131,14 +121,6 @@ class OptionalIntegrationTests {
 		HttpResponse<String> health = get("/actuator/health/redlock");
 		assertThat(health.statusCode()).isEqualTo(200);
 		assertThat(health.body()).contains("\"UP\"", "\"availableNodes\":3", "\"timeInStateMillis\"");
-	}
-
-	@Test
-	void springBoot3IndicatorOmitsDetailsOnRequest() throws Exception {
-		assumeTrue(isSpringBoot3());
-		Object indicator = this.context.getBean("redlockHealthIndicator");
-		assertThat(indicator.getClass().getMethod("getHealth", boolean.class).invoke(indicator, false))
-			.hasToString("UP {}");
 	}
 
 	@Test

@@ -28,12 +28,11 @@ import org.springframework.util.ObjectUtils;
 public final class LifecycleMethods {
 
 	private static final List<String> INITIALIZERS = List.of("jakarta.annotation.PostConstruct",
-			"javax.annotation.PostConstruct", "org.springframework.beans.factory.annotation.Autowired",
-			"org.springframework.beans.factory.annotation.Value", "jakarta.inject.Inject", "javax.inject.Inject",
-			"jakarta.annotation.Resource", "javax.annotation.Resource");
+			"org.springframework.beans.factory.annotation.Autowired",
+			"org.springframework.beans.factory.annotation.Value", "jakarta.inject.Inject",
+			"jakarta.annotation.Resource");
 
-	private static final List<String> DESTROYERS = List.of("jakarta.annotation.PreDestroy",
-			"javax.annotation.PreDestroy");
+	private static final String DESTROYER = "jakarta.annotation.PreDestroy";
 
 	private LifecycleMethods() {
 	}
@@ -47,7 +46,7 @@ public final class LifecycleMethods {
 	 */
 	public static Optional<String> reason(Method method, Class<?> type, BeanDefinition definition) {
 		MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
-		return Stream.concat(INITIALIZERS.stream(), DESTROYERS.stream())
+		return Stream.concat(INITIALIZERS.stream(), Stream.of(DESTROYER))
 			.filter(annotations::isPresent)
 			.findFirst()
 			.map((annotation) -> "it is annotated with @" + ClassUtils.getShortName(annotation))

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClientType;
 import redis.clients.jedis.params.ClientKillParams;
+import redis.clients.jedis.params.SetParams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -86,10 +87,7 @@ abstract class AbstractRedisLockNodeIT extends LockNodeContract {
 
 	@Override
 	protected void hold(String resource, String value, Duration ttl) {
-		// Set the value and the TTL with separate commands, because the Jedis method
-		// that sets both at once has a different parameter type in Jedis 6.
-		this.jedis.set("redlock:" + resource, value);
-		this.jedis.pexpire("redlock:" + resource, ttl.toMillis());
+		this.jedis.set("redlock:" + resource, value, SetParams.setParams().px(ttl.toMillis()));
 	}
 
 	@Override

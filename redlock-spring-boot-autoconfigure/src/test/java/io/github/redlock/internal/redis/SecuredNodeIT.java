@@ -39,13 +39,11 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClientType;
 import redis.clients.jedis.params.ClientKillParams;
 
-import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.ssl.SslBundle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Tests for TLS and ACLs on real servers. */
 class SecuredNodeIT {
@@ -138,8 +136,6 @@ class SecuredNodeIT {
 	@ParameterizedTest
 	@ValueSource(strings = { "no", "yes" })
 	void reportsConnectionLimitOfServer(String clusterEnabled) {
-		assumeTrue(!SpringBootVersion.getVersion().matches("(3|4\\.[01])\\..*"),
-				"Before Spring Boot 4.2, the Jedis handshake discards the server's error");
 		RedisServer full = this.opened.add(new RedisServer("--maxclients", "1", "--cluster-enabled", clusterEnabled,
 				"--dir", this.directory.toString()));
 		try (Jedis jedis = full.connect()) {

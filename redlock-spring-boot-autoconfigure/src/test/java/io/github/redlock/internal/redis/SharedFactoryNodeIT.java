@@ -52,9 +52,9 @@ import redis.clients.jedis.params.ClientKillParams;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.target.HotSwappableTargetSource;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisConfiguration;
@@ -68,7 +68,6 @@ import org.springframework.data.redis.connection.lettuce.LettuceClientConfigurat
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.RedisCredentialsProviderFactory;
 import org.springframework.data.redis.core.StringRedisTemplate;
-import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -197,7 +196,6 @@ class SharedFactoryNodeIT {
 
 	@Test
 	void subclassDoesNotUsePooledSocketToFormerMaster() {
-		JedisCustomizers.assumeRedisClient();
 		TcpProxy endpoint = this.opened.add(new TcpProxy(this.opened.add(new RedisServer()).port()));
 		JedisConnectionFactory factory = new JedisConnectionFactory(
 				new RedisStandaloneConfiguration(HOST, endpoint.port())) {
@@ -263,7 +261,6 @@ class SharedFactoryNodeIT {
 	@Test
 	void followsDelegatingFactoryToItsNextServer() {
 		RedisServer nextServer = this.opened.add(new RedisServer());
-		JedisCustomizers.assumeRedisClient();
 		JedisConnectionFactory first = new JedisConnectionFactory(
 				new RedisStandaloneConfiguration(HOST, this.opened.add(new RedisServer()).port()));
 		addUser(nextServer);
@@ -343,11 +340,9 @@ class SharedFactoryNodeIT {
 	}
 
 	private static ApplicationContextRunner withProperties(String driver, String... properties) {
-		Class<?> redis = ClassUtils.resolveClassName(SpringBootVersion.getVersion().startsWith("3.")
-				? "org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration"
-				: "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration", null);
 		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, redis, RedlockAutoConfiguration.class))
+			.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, DataRedisAutoConfiguration.class,
+					RedlockAutoConfiguration.class))
 			.withPropertyValues(Stream
 				.concat(Stream.of("client-type=" + driver, "username=app", "password=secret"), Stream.of(properties))
 				.map("spring.data.redis."::concat)

@@ -205,7 +205,7 @@ class SpringIntegrationIT extends AbstractMigrationIT {
 	@Test
 	void lockUsesTtlPassedByCaller() throws InterruptedException {
 		Redlock redlock = instance();
-		DistributedLock lock = (DistributedLock) new RedlockLockRegistry(redlock, "shop").obtain("c");
+		DistributedLock lock = new RedlockLockRegistry(redlock, "shop").obtain("c");
 		lock.lock(Duration.ofSeconds(2));
 		LockHandle held = CurrentLock.get();
 		assertThat(held.ttl()).isEqualTo(Duration.ofSeconds(2));

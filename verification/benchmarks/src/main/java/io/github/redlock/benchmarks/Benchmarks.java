@@ -169,8 +169,7 @@ final class Benchmarks {
 	}
 
 	private void measureManyInFlight() throws RunnerException {
-		List<String> kinds = (Runtime.version().feature() >= 21) ? List.of("futures", "virtual-threads")
-				: List.of("futures");
+		List<String> kinds = List.of("futures", "virtual-threads");
 		Map<String, List<Double>> rates = new LinkedHashMap<>();
 		for (int round = 0; round < this.rounds; round++) {
 			run(new OptionsBuilder().include(LockBenchmark.class.getName()).threads(64), "contender",

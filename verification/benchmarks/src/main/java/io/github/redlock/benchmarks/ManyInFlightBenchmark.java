@@ -5,7 +5,6 @@
 
 package io.github.redlock.benchmarks;
 
-import java.lang.reflect.InvocationTargetException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -54,19 +53,7 @@ public class ManyInFlightBenchmark {
 	public void start() {
 		this.servers = new Nodes(3);
 		this.lock = new RedlockContender(this.servers.ports(), Contender.TTL);
-		this.executor = this.kind.equals("futures") ? null : virtualThreads();
-	}
-
-	/**
-	 * Create the executor reflectively, because this module is compiled for Java 17.
-	 */
-	private static ExecutorService virtualThreads() {
-		try {
-			return (ExecutorService) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
-		}
-		catch (NoSuchMethodException | IllegalAccessException | InvocationTargetException ex) {
-			throw new IllegalStateException("Virtual threads require Java 21 or later", ex);
-		}
+		this.executor = this.kind.equals("futures") ? null : Executors.newVirtualThreadPerTaskExecutor();
 	}
 
 	@TearDown

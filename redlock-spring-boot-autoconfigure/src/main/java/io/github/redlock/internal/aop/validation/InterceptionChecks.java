@@ -18,6 +18,7 @@ import io.github.redlock.internal.aop.key.MethodDescription;
 
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.KotlinDetector;
@@ -40,11 +41,8 @@ final class InterceptionChecks {
 	/** Marks the listener of a dead-letter topic, and lacks that meta-annotation. */
 	private static final String KAFKA_DLT_HANDLER = "org.springframework.kafka.annotation.DltHandler";
 
-	/**
-	 * The names of the bean definitions that hold the {@code proxyTargetClass} setting.
-	 * Spring Framework 7 uses the first name, and earlier versions use the second.
-	 */
-	private static final String[] PROXY_SETTINGS = { "org.springframework.aop.framework.autoproxy.defaultProxyConfig",
+	/** The bean definitions that can hold the {@code proxyTargetClass} setting. */
+	private static final String[] PROXY_SETTINGS = { AutoProxyUtils.DEFAULT_PROXY_CONFIG_BEAN_NAME,
 			AopConfigUtils.AUTO_PROXY_CREATOR_BEAN_NAME };
 
 	private final ConfigurableListableBeanFactory beanFactory;
@@ -148,7 +146,6 @@ final class InterceptionChecks {
 		if (Stream.of(bean.getClass().getInterfaces())
 			.flatMap((each) -> Stream.of(each.getMethods()))
 			.noneMatch((declared) -> AnnotatedMethod.isImplementedBy(declared, method, type))) {
-			// On Spring Boot 3.5, the properties do not affect a second creator.
 			String secondCreator = AopUtils.isAopProxy(AopProxyUtils.getSingletonTarget(bean))
 					? ". A second auto-proxy creator has proxied this bean. If that creator is Apache Shiro's, also add the dependency"
 							+ " org.aspectj:aspectjweaver, with which Shiro omits it. If you have defined it, call its"

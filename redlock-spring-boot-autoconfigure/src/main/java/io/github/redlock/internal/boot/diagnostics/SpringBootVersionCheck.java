@@ -16,11 +16,11 @@ import org.springframework.core.Ordered;
 
 /**
  * Refuses an unsupported Spring Boot version before any bean is defined. Older versions
- * ignore some of the library's conditions. This class must work with those versions.
+ * would fail later with a linkage error. This class must work with those versions.
  */
 final class SpringBootVersionCheck implements ApplicationContextInitializer<ConfigurableApplicationContext>, Ordered {
 
-	private static final Pattern UNSUPPORTED = Pattern.compile("([12]\\.\\d+|3\\.[0-4])\\..*");
+	private static final Pattern UNSUPPORTED = Pattern.compile("([1-3]\\.\\d+|4\\.[01])\\..*|4\\.2\\.0(-.*)?");
 
 	@Override
 	public void initialize(ConfigurableApplicationContext context) {
@@ -30,7 +30,7 @@ final class SpringBootVersionCheck implements ApplicationContextInitializer<Conf
 	static void check(String version) {
 		if (UNSUPPORTED.matcher(version).matches()) {
 			throw new RedlockConfigurationException(
-					"Redlock requires Spring Boot 3.5.1 or later, but this application uses Spring Boot " + version
+					"Redlock requires Spring Boot 4.2.1 or later, but this application uses Spring Boot " + version
 							+ ".",
 					"Upgrade Spring Boot.");
 		}

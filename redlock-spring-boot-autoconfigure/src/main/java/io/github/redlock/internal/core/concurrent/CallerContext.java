@@ -18,7 +18,7 @@ public final class CallerContext implements Executor {
 
 	public final String threadName = Thread.currentThread().getName();
 
-	private final long threadId = Thread.currentThread().getId();
+	private final long threadId = Thread.currentThread().threadId();
 
 	private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
 
@@ -30,7 +30,7 @@ public final class CallerContext implements Executor {
 
 	/** Return whether the current thread is the one that requested the lock. */
 	public boolean isCurrentThread() {
-		return Thread.currentThread().getId() == this.threadId;
+		return Thread.currentThread().threadId() == this.threadId;
 	}
 
 	@Override

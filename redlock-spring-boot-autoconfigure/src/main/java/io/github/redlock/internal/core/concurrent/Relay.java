@@ -5,9 +5,6 @@
 
 package io.github.redlock.internal.core.concurrent;
 
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,8 +24,7 @@ import org.slf4j.Logger;
  * <p>
  * A released lock wakes only one waiter. If that is a virtual thread, the others wait
  * until it gets a carrier, which can take seconds in a busy application. Healthy nodes
- * would then time out. Before Java 24, our monitors pin a virtual thread to its carrier,
- * so no relay is needed.
+ * would then time out.
  * <p>
  * A longer command timeout would only hide the delay, and would slow the detection of
  * real failures.
@@ -66,11 +62,6 @@ import org.slf4j.Logger;
  */
 public final class Relay {
 
-	/** The version in which monitors stopped pinning virtual threads (JEP 491). */
-	private static final int FIRST_JAVA_VERSION = 24;
-
-	private static final @Nullable MethodHandle IS_VIRTUAL = findIsVirtual();
-
 	private static final ThreadLocal<@Nullable Step> RUNNING = new ThreadLocal<>();
 
 	private static final Logger logger = BackgroundLogger.of(Relay.class);
@@ -89,33 +80,9 @@ public final class Relay {
 		this.callbacks = callbacks;
 	}
 
-	/** Look up the public method {@code Thread.isVirtual()}, which Java 17 lacks. */
-	private static @Nullable MethodHandle findIsVirtual() {
-		try {
-			return (Runtime.version().feature() < FIRST_JAVA_VERSION) ? null : MethodHandles.publicLookup()
-				.findVirtual(Thread.class, "isVirtual", MethodType.methodType(boolean.class));
-		}
-		catch (ReflectiveOperationException ex) {
-			throw new IllegalStateException(ex);
-		}
-	}
-
-	/** Return whether the steps of the current thread must be relayed. */
-	static boolean isNeeded() {
-		try {
-			return IS_VIRTUAL != null && (boolean) IS_VIRTUAL.invokeExact(Thread.currentThread());
-		}
-		catch (Error ex) {
-			throw ex;
-		}
-		catch (Throwable ex) {
-			throw new IllegalStateException(ex);
-		}
-	}
-
 	/** Return whether the current thread is the thread of a relay. */
 	public static boolean isCurrentThread() {
-		return IS_VIRTUAL != null && RUNNING.get() != null;
+		return RUNNING.get() != null;
 	}
 
 	/**
@@ -131,9 +98,7 @@ public final class Relay {
 	 * more stack space than the {@link StackReserve}.
 	 */
 	void reserveThread() {
-		if (IS_VIRTUAL != null) {
-			run(Relay::isNeeded);
-		}
+		run(Relay::isCurrentThread);
 	}
 
 	/** Queue a step without waiting for it. An exception of the step is logged. */

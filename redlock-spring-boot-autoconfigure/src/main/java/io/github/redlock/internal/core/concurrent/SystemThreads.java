@@ -68,7 +68,7 @@ public final class SystemThreads implements Threads, AutoCloseable {
 
 	@Override
 	public boolean isRelayed() {
-		return Relay.isNeeded();
+		return Thread.currentThread().isVirtual();
 	}
 
 	@Override

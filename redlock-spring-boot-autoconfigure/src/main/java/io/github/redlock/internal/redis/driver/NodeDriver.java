@@ -28,8 +28,8 @@ public interface NodeDriver {
 	/** A class that exists if the application has Spring Data Redis. */
 	String SPRING_DATA = "org.springframework.data.redis.connection.RedisConnectionFactory";
 
-	/** The name of a class that Jedis 6.0 has added. */
-	String JEDIS_6 = "redis.clients.jedis.SslOptions";
+	/** The name of a class that Jedis 8.0 has added. */
+	String JEDIS_8 = "redis.clients.jedis.PushConsumer";
 
 	/**
 	 * Create a source without contacting the servers.
@@ -57,9 +57,9 @@ public interface NodeDriver {
 					"Add io.github.redlock:redlock-spring-boot-starter or redis.clients:jedis."
 							+ " If your Maven POM declares Jedis with the test scope, remove that scope, because it also applies to the starter's Jedis.");
 		}
-		if (useJedis && !ClassUtils.isPresent(JEDIS_6, classLoader)) {
+		if (useJedis && !ClassUtils.isPresent(JEDIS_8, classLoader)) {
 			throw new RedlockConfigurationException(
-					property + " requires Jedis 6.0 or later, but an older version is on the classpath.",
+					property + " requires Jedis 8.0 or later, but an older version is on the classpath.",
 					"Upgrade redis.clients:jedis, or remove the setting that pins its version, such as jedis.version."
 							+ " To keep that version, add spring-boot-starter-data-redis and set redlock.client-type=lettuce"
 							+ " or, with Redlock.builder(), pass a connection factory for each node.");

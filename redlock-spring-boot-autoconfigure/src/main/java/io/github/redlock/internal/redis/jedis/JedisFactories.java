@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
-import org.springframework.util.ClassUtils;
 
 /**
  * Connects to single servers with the settings of an application's Jedis factory. This
@@ -24,20 +23,12 @@ import org.springframework.util.ClassUtils;
  */
 final class JedisFactories {
 
-	/** Spring Data Redis 4.1 has added {@code RedisClient} and its customizer. */
-	private static final boolean SUPPORTS_REDIS_CLIENT = ClassUtils.hasMethod(JedisClientConfiguration.class,
-			"getClientCustomizer");
-
 	private JedisFactories() {
-	}
-
-	static boolean usesRedisClient(JedisConnectionFactory factory) {
-		return SUPPORTS_REDIS_CLIENT && factory.isUseUnifiedJedis();
 	}
 
 	/** Return whether a factory has settings that a {@link #dedicatedCopy} lacks. */
 	static boolean customizesClient(JedisConnectionFactory factory) {
-		return usesRedisClient(factory) && factory.getClientConfiguration().getClientCustomizer().isPresent();
+		return factory.isUseUnifiedJedis() && factory.getClientConfiguration().getClientCustomizer().isPresent();
 	}
 
 	/**
@@ -46,8 +37,7 @@ final class JedisFactories {
 	static JedisConnectionFactory dedicatedCopy(JedisConnectionFactory original, RedisStandaloneConfiguration server,
 			@Nullable ServerName name, Duration connectTimeout) {
 		JedisClientConfiguration configuration = original.getClientConfiguration();
-		// Use a proxy, because the other settings differ between Spring Data Redis
-		// versions.
+		// Use a proxy, because the builder cannot turn the pool off.
 		InvocationHandler overrides = (proxy, method, arguments) -> switch (method.getName()) {
 			case "isUsePooling" -> false;
 			case "getConnectTimeout", "getReadTimeout" -> connectTimeout;
@@ -57,9 +47,11 @@ final class JedisFactories {
 				configuration.getSslParameters().map((ssl) -> (name != null) ? name.addTo(ssl) : ssl);
 			default -> method.invoke(configuration, arguments);
 		};
-		JedisConnectionFactory factory = new SingleSocketFactory(server,
+		JedisConnectionFactory factory = new JedisConnectionFactory(server,
 				(JedisClientConfiguration) Proxy.newProxyInstance(JedisClientConfiguration.class.getClassLoader(),
 						new Class<?>[] { JedisClientConfiguration.class }, overrides));
+		// Create one Jedis instance for each connection.
+		factory.setUseUnifiedJedis(false);
 		factory.afterPropertiesSet();
 		return factory;
 	}
@@ -74,21 +66,6 @@ final class JedisFactories {
 				Objects.requireNonNull(original.getStandaloneConfiguration()), original.getClientConfiguration());
 		copy.afterPropertiesSet();
 		return copy;
-	}
-
-	/** A factory that creates one {@link Jedis} instance for each connection. */
-	private static final class SingleSocketFactory extends JedisConnectionFactory {
-
-		SingleSocketFactory(RedisStandaloneConfiguration server, JedisClientConfiguration configuration) {
-			super(server, configuration);
-		}
-
-		/** Override the getter, because Spring Data Redis 3.5 has no such setter. */
-		@Override
-		public boolean isUseUnifiedJedis() {
-			return false;
-		}
-
 	}
 
 }

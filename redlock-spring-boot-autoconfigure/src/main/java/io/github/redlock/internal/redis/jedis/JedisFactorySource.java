@@ -85,7 +85,7 @@ public final class JedisFactorySource extends FactorySource<JedisConnectionFacto
 
 	@Override
 	public Optional<String> obstacle() {
-		return (opensOwnWay() && !JedisFactories.usesRedisClient(factory()) && Topology.of(this) == Topology.DIRECT)
+		return (opensOwnWay() && !factory().isUseUnifiedJedis() && Topology.of(this) == Topology.DIRECT)
 				? Optional.of("it overrides how Jedis connects") : Optional.empty();
 	}
 

@@ -82,12 +82,13 @@ final class JedisSocketSource extends ConnectionSource {
 	public DriverConnection open(String node, Purpose purpose, Duration readTimeout) {
 		Servers.Standalone server = (Servers.Standalone) this.servers;
 		DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder()
-			.from(new Transport(this.sslBundle, this.name))
+			.from(new Tls(this.sslBundle, this.name))
 			.credentialsProvider(null)
+			.autoNegotiateProtocol(false)
 			.user(StringUtils.hasText(server.credentials().username()) ? server.credentials().username() : null)
 			.password(server.credentials().password())
 			.database(server.database())
-			// With SETINFO, Jedis 7.4.1 reports a full server as a network failure.
+			// Jedis would discard the error of a full server as the reply to SETINFO.
 			.clientSetInfoConfig(ClientSetInfoConfig.DISABLED)
 			.timeoutMillis(Math.toIntExact(this.connectTimeout.toMillis()));
 		this.customizer.accept(config);
@@ -124,15 +125,10 @@ final class JedisSocketSource extends ConnectionSource {
 	}
 
 	/**
-	 * The settings for which no builder method suits all Jedis versions. Jedis 8 has
-	 * deprecated socket factories, but its replacement cannot use an SSL bundle.
+	 * The TLS settings of a bundle. Jedis has deprecated socket factories, but their
+	 * replacement, {@code SslOptions}, accepts no SSL context.
 	 */
-	private record Transport(@Nullable SslBundle bundle, @Nullable ServerName name) implements JedisClientConfig {
-
-		@Override
-		public boolean isAutoNegotiateProtocol() {
-			return false;
-		}
+	private record Tls(@Nullable SslBundle bundle, @Nullable ServerName name) implements JedisClientConfig {
 
 		@Override
 		public boolean isSsl() {
@@ -153,7 +149,7 @@ final class JedisSocketSource extends ConnectionSource {
 			}
 			SSLParameters parameters = new SSLParameters(this.bundle.getOptions().getCiphers(),
 					this.bundle.getOptions().getEnabledProtocols());
-			// Some Jedis versions do not verify the host name by default.
+			// Jedis verifies the host name by default only if it gets no parameters.
 			parameters.setEndpointIdentificationAlgorithm("HTTPS");
 			return (this.name != null) ? this.name.addTo(parameters) : parameters;
 		}

@@ -21,8 +21,7 @@ import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 /**
  * Opens sockets as the pool of an application's {@link RedisClient} does, but keeps them
  * out of that pool, whose sockets can still lead to a former master. Only the pool's
- * object factory knows the settings of a customized client. This class requires Jedis
- * 7.2. Thread-safe.
+ * object factory knows the settings of a customized client. Thread-safe.
  */
 final class RedisClientSockets {
 

@@ -24,7 +24,7 @@ public final class NodeErrors {
 
 	private static final Pattern NO_SCRIPT = Pattern.compile("NOSCRIPT");
 
-	private static final Pattern CROSS_SLOT = Pattern.compile("CROSSSLOT|same slot|same hashslot|multiple hash slots");
+	private static final Pattern CROSS_SLOT = Pattern.compile("CROSSSLOT|same slot|multiple hash slots");
 
 	private static final Pattern UNEXPECTED_DATA = Pattern.compile("WRONGTYPE|REDLOCK ");
 
@@ -111,7 +111,7 @@ public final class NodeErrors {
 	 * Convert an error to a vote, and add a suggested fix if one is known. The message
 	 * for keys in different hash slots depends on which component detects the problem:
 	 * the server reports "CROSSSLOT", Lettuce reports "same slot", and Jedis reports
-	 * "same hashslot" or, since Jedis 8, "multiple hash slots".
+	 * "multiple hash slots".
 	 */
 	static Vote.Failed toVote(Throwable error) {
 		if (matches(error, CROSS_SLOT)) {

@@ -20,16 +20,15 @@ public final class Slots {
 
 	public static final int COUNT = 16384;
 
-	/** An older Jedis can lack the class for slots, and does not open the connections. */
-	private static final boolean JEDIS = ClassUtils.isPresent("redis.clients.jedis.SslOptions",
-			Slots.class.getClassLoader());
+	private static final boolean SPRING_DATA = ClassUtils
+		.isPresent("org.springframework.data.redis.connection.RedisConnectionFactory", Slots.class.getClassLoader());
 
 	private Slots() {
 	}
 
 	public static int of(String key) {
 		byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-		return JEDIS ? JedisClusterCRC16.getSlot(bytes) : ClusterSlotHashUtil.calculateSlot(bytes);
+		return SPRING_DATA ? ClusterSlotHashUtil.calculateSlot(bytes) : JedisClusterCRC16.getSlot(bytes);
 	}
 
 }

@@ -85,7 +85,7 @@ class UnreservedTasksTests {
 			return pool;
 		}
 		SimpleAsyncTaskScheduler scheduler = new SimpleAsyncTaskScheduler();
-		scheduler.setVirtualThreads(Runtime.version().feature() >= 21);
+		scheduler.setVirtualThreads(true);
 		scheduler.setErrorHandler(this.outcomes::add);
 		scheduler.setTaskDecorator(decorator);
 		return scheduler;

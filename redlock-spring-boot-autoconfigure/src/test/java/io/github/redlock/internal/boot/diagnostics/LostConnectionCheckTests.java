@@ -93,9 +93,8 @@ class LostConnectionCheckTests {
 
 	@Test
 	void ignoresApplicationWithoutSpringDataRedis() {
-		ClassLoader springBoot3 = new StubClassLoader(
-				"org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration", SPRING_DATA);
-		assertThat(warnings(caching(addressed(this.slice.withClassLoader(springBoot3))))).isEmpty();
+		assertThat(warnings(caching(addressed(this.slice.withClassLoader(new FilteredClassLoader(SPRING_DATA))))))
+			.isEmpty();
 	}
 
 	private static ApplicationContextRunner addressed(ApplicationContextRunner runner) {

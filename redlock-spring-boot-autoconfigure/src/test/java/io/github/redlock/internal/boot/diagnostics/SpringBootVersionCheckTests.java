@@ -16,15 +16,15 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 class SpringBootVersionCheckTests {
 
 	@ParameterizedTest
-	@ValueSource(strings = { "2.7.18", "3.0.0", "3.4.13" })
+	@ValueSource(strings = { "2.7.18", "3.5.16", "4.0.11", "4.1.4", "4.2.0" })
 	void refusesOldVersionByName(String version) {
 		assertThatExceptionOfType(RedlockConfigurationException.class)
 			.isThrownBy(() -> SpringBootVersionCheck.check(version))
-			.withMessageContainingAll("3.5.1 or later", version);
+			.withMessageContainingAll("4.2.1 or later", version);
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "3.5.0", "4.0.0-RC1", "4.10.1", "11.0.0" })
+	@ValueSource(strings = { "4.2.1", "4.2.10", "4.3.0-RC1", "4.10.1", "11.0.0" })
 	void acceptsSupportedVersion(String version) {
 		assertThatNoException().isThrownBy(() -> SpringBootVersionCheck.check(version));
 	}

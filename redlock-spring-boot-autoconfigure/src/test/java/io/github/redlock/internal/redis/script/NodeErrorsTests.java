@@ -27,8 +27,7 @@ class NodeErrorsTests {
 	/** The error messages in this test are those of Redis, Lettuce and Jedis. */
 	@ParameterizedTest
 	@ValueSource(strings = { "CROSSSLOT Keys in request don't hash to the same slot",
-			"Keys must all map to the same slot", "Keys must belong to same hashslot.",
-			"Cannot get connection for command with multiple hash slots" })
+			"Keys must all map to the same slot", "Cannot get connection for command with multiple hash slots" })
 	void crossSlotErrorSuggestsHashTag(String message) {
 		Vote.Failed vote = NodeErrors
 			.toVote(new InvalidDataAccessApiUsageException("driver", new IllegalStateException(message)));
