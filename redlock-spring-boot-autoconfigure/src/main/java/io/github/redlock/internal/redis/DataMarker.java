@@ -41,7 +41,7 @@ record DataMarker(@Nullable String key) {
 			return NO_DATA;
 		}
 		Invocation script = Invocation.withSource(new QueryCall(LockScript.MARKER, List.of(this.key), runId));
-		Object reply = connection.send(List.of(script), null).get().get(0);
+		Object reply = connection.send(List.of(script), null).get().getFirst();
 		if (reply instanceof Throwable error) {
 			ServerError known = ServerError.of(error);
 			boolean moved = known == ServerError.MOVED || known == ServerError.TRYAGAIN;

@@ -37,7 +37,7 @@ public record ScopeStack(List<LockScope> scopes) {
 
 	/** Return the lock of the innermost scope, if any. */
 	public Optional<LockHandle> current() {
-		return this.scopes.isEmpty() ? Optional.empty() : Optional.of(this.scopes.get(0).handle());
+		return this.scopes.isEmpty() ? Optional.empty() : Optional.of(this.scopes.getFirst().handle());
 	}
 
 	boolean covers(List<String> resources) {

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.github.redlock.internal.core.event.LockObservation.Work;
@@ -39,7 +40,7 @@ import org.springframework.scheduling.support.SimpleTriggerContext;
  */
 public final class CronExecution {
 
-	private static final ThreadLocal<@Nullable CronExecution> CURRENT = new ThreadLocal<>();
+	private static final ScopedValue<Optional<CronExecution>> CURRENT = ScopedValue.newInstance();
 
 	/** How far the clock of another instance can be behind without repeating a time. */
 	private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
@@ -78,7 +79,7 @@ public final class CronExecution {
 
 	/** Return the execution that is running on the current thread, if any. */
 	public static @Nullable CronExecution current() {
-		return CURRENT.get();
+		return CURRENT.orElse(Optional.empty()).orElse(null);
 	}
 
 	/** Record the current execution in a call, which may continue on another thread. */
@@ -95,22 +96,12 @@ public final class CronExecution {
 	/** Run work with an execution as the current one, and then restore the former one. */
 	public static <T extends @Nullable Object, X extends Throwable> T within(@Nullable CronExecution execution,
 			Work<T, X> work) throws X {
-		CronExecution former = CURRENT.get();
-		CURRENT.set(execution);
-		try {
-			return work.run();
-		}
-		finally {
-			CURRENT.set(former);
-		}
+		return ScopedValue.where(CURRENT, Optional.ofNullable(execution)).call(work::run);
 	}
 
 	/** Run work without a result {@linkplain #within within} an execution. */
 	public static void runWithin(@Nullable CronExecution execution, Runnable work) {
-		CronExecution.<@Nullable Void, RuntimeException>within(execution, () -> {
-			work.run();
-			return null;
-		});
+		ScopedValue.where(CURRENT, Optional.ofNullable(execution)).run(work);
 	}
 
 	/** Return this execution as a method sees it that has reserved its time. */

@@ -69,11 +69,7 @@ final class ObservedCronTask extends ScheduledMethodRunnable {
 	private volatile @Nullable Thread succeededOn;
 
 	ObservedCronTask(Runnable task, CronTrigger trigger, LongSupplier nanoTime) {
-		this(task, methodOf(task), trigger, nanoTime);
-	}
-
-	private ObservedCronTask(Runnable task, ScheduledMethodRunnable method, CronTrigger trigger,
-			LongSupplier nanoTime) {
+		ScheduledMethodRunnable method = methodOf(task);
 		super(method.getTarget(), method.getMethod());
 		this.task = task;
 		this.trigger = trigger;

@@ -68,27 +68,20 @@ public final class ResourceName {
 	 * @param check sees each text in the value before it is copied, and can reject it
 	 */
 	static @Nullable String of(@Nullable Object value, Consumer<CharSequence> check) {
-		if (value == null) {
-			return null;
-		}
-		if (value instanceof OffsetDateTime || value instanceof ZonedDateTime) {
+		return switch (value) {
+			case null -> null;
 			// A database treats one instant as one value, whatever its offset.
-			return Instant.from((Temporal) value).toString();
-		}
-		if (value instanceof CharSequence text) {
-			check.accept(text);
-			return text.toString();
-		}
-		if (value instanceof Character || value instanceof Boolean || value instanceof UUID || isTime(value)) {
-			return value.toString();
-		}
-		if (value instanceof Enum<?> constant) {
-			return constant.name();
-		}
-		if (value instanceof Record) {
-			return ofRecord(value, check);
-		}
-		return (value instanceof Number number) ? ofNumber(number) : null;
+			case OffsetDateTime _, ZonedDateTime _ -> Instant.from((Temporal) value).toString();
+			case CharSequence text -> {
+				check.accept(text);
+				yield text.toString();
+			}
+			case Character _, Boolean _, UUID _ -> value.toString();
+			case Enum<?> constant -> constant.name();
+			case Record _ -> ofRecord(value, check);
+			case Number number -> ofNumber(number);
+			default -> isTime(value) ? value.toString() : null;
+		};
 	}
 
 	/**

@@ -93,11 +93,11 @@ public final class CronExecutionPostProcessor implements BeanPostProcessor, AopI
 		List<DistributedLockAttributes> locks = this.lockAdvisor.get().attributes(invocation);
 		this.unreserved.check(locks);
 		Object result = invocation.proceed();
-		if (result == null || locks.get(0).kind() != ResultKind.PUBLISHER) {
+		if (result == null || locks.getFirst().kind() != ResultKind.PUBLISHER) {
 			return result;
 		}
 		// Spring calls a reactive method once, and subscribes for each execution.
-		return ReactiveSection.attachCronExecution(locks.get(0).description().method(), result,
+		return ReactiveSection.attachCronExecution(locks.getFirst().description().method(), result,
 				() -> this.unreserved.check(locks));
 	}
 

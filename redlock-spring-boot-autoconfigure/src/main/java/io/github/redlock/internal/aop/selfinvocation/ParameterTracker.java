@@ -96,7 +96,7 @@ final class ParameterTracker extends MethodVisitor {
 	@Override
 	public void visitInsn(int opcode) {
 		if ((opcode >= Opcodes.ACONST_NULL && opcode <= Opcodes.DCONST_1) || opcode == Opcodes.DUP) {
-			replace(0, (opcode == Opcodes.DUP) ? top(1).get(0) : UNKNOWN);
+			replace(0, (opcode == Opcodes.DUP) ? top(1).getFirst() : UNKNOWN);
 		}
 		else if (opcode >= Opcodes.IADD && opcode <= Opcodes.DREM) {
 			replace(2, UNKNOWN);
@@ -105,14 +105,14 @@ final class ParameterTracker extends MethodVisitor {
 			replace(1, UNKNOWN);
 		}
 		else if (opcode >= Opcodes.I2L && opcode <= Opcodes.I2S) {
-			replace(1, (opcode == Opcodes.I2L) ? top(1).get(0) : UNKNOWN);
+			replace(1, (opcode == Opcodes.I2L) ? top(1).getFirst() : UNKNOWN);
 		}
 		else if (opcode >= Opcodes.LCMP && opcode <= Opcodes.DCMPG) {
 			compare(2, Opcodes.IFNE);
 		}
 		else {
 			if (this.equal && (opcode == Opcodes.ATHROW || (opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN))) {
-				this.compared.remove(this.compared.size() - 1);
+				this.compared.removeLast();
 				this.equal = false;
 			}
 			forget();

@@ -108,7 +108,7 @@ final class AuthorizationChecks {
 				}
 			}
 		}
-		Advised innermost = proxies.get(proxies.size() - 1);
+		Advised innermost = proxies.getLast();
 		if (AopUtils.isJdkDynamicProxy(innermost)
 				&& Stream.of(innermost.getAdvisors()).anyMatch(DistributedLockAdvisor.class::isInstance)) {
 			checkHiddenAnnotations(innermost, type);

@@ -41,7 +41,7 @@ final class PlainCronLock {
 		if (locks.stream().allMatch((lock) -> isConstant(lock) && isPlain(lock))
 				&& LockAnnotations.findEffective(method, type).stream().noneMatch(PlainCronLock::hasPlaceholder)
 				&& !MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent(SHEDLOCK)) {
-			throw locks.get(0)
+			throw locks.getFirst()
 				.description()
 				.unsupported(
 						"it is a cron job with a plain @DistributedLock, which only prevents overlaps, so each instance can"

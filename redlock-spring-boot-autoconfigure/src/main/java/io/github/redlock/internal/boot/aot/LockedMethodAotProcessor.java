@@ -191,23 +191,20 @@ public final class LockedMethodAotProcessor implements BeanFactoryInitialization
 			Set<String> names = new HashSet<>();
 			List<Class<?>> roots = new ArrayList<>(List.of(LockKeyRoot.class, targetClass));
 			for (SpelNode node : LockExpression.nodes(environment.resolvePlaceholders(text))) {
-				if (node instanceof PropertyOrFieldReference property) {
-					String suffix = StringUtils.capitalize(property.getName());
-					Collections.addAll(names, property.getName(), "get" + suffix, "is" + suffix);
-				}
-				else if (node instanceof MethodReference call) {
-					names.add(call.getName());
-				}
-				else if (node instanceof InlineList || node instanceof InlineMap || node instanceof Projection
-						|| node instanceof Selection) {
+				switch (node) {
+					case PropertyOrFieldReference property -> {
+						String suffix = StringUtils.capitalize(property.getName());
+						Collections.addAll(names, property.getName(), "get" + suffix, "is" + suffix);
+					}
+					case MethodReference call -> names.add(call.getName());
 					// These create collections, or iterate over the entries of a map.
-					Collections.addAll(roots, List.class, Map.class, Map.Entry.class);
-				}
-				else if (node instanceof BeanReference bean) {
-					attempt(text, () -> beanTypes(bean.getName()).forEach(roots::add));
-				}
-				else if (node instanceof QualifiedIdentifier typeName) {
-					attempt(text, () -> roots.add(registerNamedType(typeName.toStringAST())));
+					case InlineList _, InlineMap _, Projection _, Selection _ ->
+						Collections.addAll(roots, List.class, Map.class, Map.Entry.class);
+					case BeanReference bean -> attempt(text, () -> beanTypes(bean.getName()).forEach(roots::add));
+					case QualifiedIdentifier type ->
+						attempt(text, () -> roots.add(registerNamedType(type.toStringAST())));
+					default -> {
+					}
 				}
 			}
 			Members members = new Members(names);

@@ -8,6 +8,7 @@ package io.github.redlock.internal.boot.nodes;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Cluster;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Node;
 import io.github.redlock.autoconfigure.RedlockConnectionDetails.Sentinel;
+import io.github.redlock.autoconfigure.RedlockConnectionDetails.Server;
 import io.github.redlock.internal.redis.driver.Address;
 import io.github.redlock.internal.redis.driver.NodeConnection;
 import io.github.redlock.internal.redis.driver.Servers;
@@ -28,17 +29,16 @@ public final class NodeTopology {
 
 	private static Servers servers(Node node) {
 		Credentials credentials = Credentials.of(node.username(), node.password());
-		if (node.topology() instanceof Sentinel sentinel) {
-			return new Servers.Sentinel(sentinel.master(),
+		return switch (node.topology()) {
+			case Server _ ->
+				new Servers.Standalone(new Address(node.host(), node.port()), node.database(), credentials);
+			case Sentinel sentinel -> new Servers.Sentinel(sentinel.master(),
 					sentinel.nodes().stream().map((each) -> new Address(each.host(), each.port())).distinct().toList(),
 					Credentials.of(sentinel.username(), sentinel.password()), node.database(), credentials);
-		}
-		if (node.topology() instanceof Cluster cluster) {
-			return new Servers.Cluster(
+			case Cluster cluster -> new Servers.Cluster(
 					cluster.nodes().stream().map((each) -> new Address(each.host(), each.port())).distinct().toList(),
 					credentials);
-		}
-		return new Servers.Standalone(new Address(node.host(), node.port()), node.database(), credentials);
+		};
 	}
 
 }

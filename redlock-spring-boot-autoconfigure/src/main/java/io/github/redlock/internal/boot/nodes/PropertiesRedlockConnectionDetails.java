@@ -77,11 +77,11 @@ public final class PropertiesRedlockConnectionDetails implements RedlockConnecti
 		RedisUrl address;
 		String kind = "";
 		if (topology instanceof Sentinel sentinel) {
-			address = RedisUrl.of(sentinel.nodes().get(0).host(), sentinel.nodes().get(0).port());
+			address = RedisUrl.of(sentinel.nodes().getFirst().host(), sentinel.nodes().getFirst().port());
 			kind = sentinel.master() + "@";
 		}
 		else if (topology instanceof Cluster cluster) {
-			address = RedisUrl.of(cluster.nodes().get(0).host(), cluster.nodes().get(0).port());
+			address = RedisUrl.of(cluster.nodes().getFirst().host(), cluster.nodes().getFirst().port());
 			kind = "cluster@";
 		}
 		else {

@@ -107,7 +107,7 @@ public record RedlockPropertyMapper(RedlockProperties properties, Environment en
 			.distinct()
 			.collect(Collectors.groupingBy(LockOverrides::normalize))
 			.forEach((variable, spellings) -> {
-				String name = spellings.get(0);
+				String name = spellings.getFirst();
 				if (spellings.size() == 1 && !name.equals(variable) && byName.containsKey(name)
 						&& byName.containsKey(variable)) {
 					bindTogether(name, variable).map((lock) -> options(name, lock))

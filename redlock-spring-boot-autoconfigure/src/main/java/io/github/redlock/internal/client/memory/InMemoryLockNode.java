@@ -149,8 +149,8 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 				.reduce("", (known, next) -> next.isEmpty() ? known : next);
 			return new Vote.Held(retry, highestTicket(all), "", owner);
 		}
-		return all.get(0).isIndexTaken(request) ? new Vote.Taken(
-				all.get(0).takenPermits().boxed().reduce(BigInteger.ZERO, BigInteger::setBit, BigInteger::or),
+		return all.getFirst().isIndexTaken(request) ? new Vote.Taken(
+				all.getFirst().takenPermits().boxed().reduce(BigInteger.ZERO, BigInteger::setBit, BigInteger::or),
 				highestTicket(all)) : null;
 	}
 

@@ -37,8 +37,12 @@ public final class DaemonThreads {
 	 * Create a thread without starting it.
 	 */
 	public static Thread create(String name, Runnable task) {
-		Thread thread = new Thread(GROUP, task, name, 0, false);
-		thread.setDaemon(true);
+		Thread thread = Thread.ofPlatform()
+			.group(GROUP)
+			.name(name)
+			.daemon()
+			.inheritInheritableThreadLocals(false)
+			.unstarted(task);
 		thread.setContextClassLoader(DaemonThreads.class.getClassLoader());
 		return thread;
 	}

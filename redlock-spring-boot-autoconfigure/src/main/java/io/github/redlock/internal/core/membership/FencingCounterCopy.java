@@ -43,7 +43,7 @@ record FencingCounterCopy(TimeSource time, List<MembershipStore> nodes, Consumer
 	}
 
 	private void copyBatch(int from) {
-		int end = this.nodes.get(0).fences();
+		int end = this.nodes.getFirst().fences();
 		int to = Math.min(from + BATCH_SIZE, end);
 		CompletionStage<Void> batch = CompletableFuture
 			.allOf(IntStream.range(from, to).mapToObj(this::copyCounter).toArray(CompletableFuture<?>[]::new));

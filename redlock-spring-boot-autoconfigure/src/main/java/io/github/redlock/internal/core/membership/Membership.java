@@ -434,7 +434,7 @@ public final class Membership implements ActiveLocks.KeyListener {
 
 	private record Reply(String marker, List<Peer> peers) {
 		static Reply parse(List<String> texts) {
-			return new Reply(texts.get(0), texts.stream().skip(1).map(Peer::parse).toList());
+			return new Reply(texts.getFirst(), texts.stream().skip(1).map(Peer::parse).toList());
 		}
 	}
 

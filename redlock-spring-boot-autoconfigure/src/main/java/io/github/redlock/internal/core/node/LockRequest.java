@@ -77,7 +77,7 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 	 * apart.
 	 */
 	public static Duration ttlForPause(List<String> resources, Duration ttl) {
-		return resources.get(0).startsWith(ReservedPrefixes.RESERVATION) ? Duration.ZERO : ttl;
+		return resources.getFirst().startsWith(ReservedPrefixes.RESERVATION) ? Duration.ZERO : ttl;
 	}
 
 	public LockRequest withTtl(Duration ttl) {

@@ -68,7 +68,7 @@ public final class LockOverrides {
 					+ MessageValues.format(keys) + " of redlock.locks, which have different settings; merge them,"
 					+ " or spell one of them exactly like the name");
 		}
-		return keys.isEmpty() ? Optional.empty() : Optional.ofNullable(this.entries.get(keys.get(0)));
+		return keys.isEmpty() ? Optional.empty() : Optional.ofNullable(this.entries.get(keys.getFirst()));
 	}
 
 	/**

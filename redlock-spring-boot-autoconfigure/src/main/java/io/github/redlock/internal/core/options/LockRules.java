@@ -56,7 +56,7 @@ public final class LockRules {
 	}
 
 	public static Optional<Violation> ttl(Duration ttl) {
-		if (ttl.isNegative() || ttl.isZero()) {
+		if (!ttl.isPositive()) {
 			return violation("is not positive", "Use a TTL such as 30s");
 		}
 		if (ttl.toNanosPart() % 1_000_000 != 0) {
@@ -98,8 +98,8 @@ public final class LockRules {
 	}
 
 	public static Optional<Violation> maxHold(Duration maxHold) {
-		return (maxHold.isNegative() || maxHold.isZero())
-				? violation("is not positive", "Use a duration such as 10m, or omit it") : Optional.empty();
+		return !maxHold.isPositive() ? violation("is not positive", "Use a duration such as 10m, or omit it")
+				: Optional.empty();
 	}
 
 	public static Optional<Violation> maxHold(Duration maxHold, Duration holdAtLeast) {

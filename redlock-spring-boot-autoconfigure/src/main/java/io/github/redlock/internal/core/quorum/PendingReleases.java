@@ -8,7 +8,7 @@ package io.github.redlock.internal.core.quorum;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +58,7 @@ final class PendingReleases {
 	private final CoalescingTimer timer;
 
 	@GuardedBy("this")
-	private final Map<LockValue, Pending> pending = new LinkedHashMap<>();
+	private final SequencedMap<LockValue, Pending> pending = new LinkedHashMap<>();
 
 	/** Whether a batch of releases has been sent and is still awaiting responses. */
 	@GuardedBy("this")
@@ -93,7 +93,7 @@ final class PendingReleases {
 		}
 		this.pending.put(lockValue, new Pending(release, this.time.nanoTime()));
 		if (this.pending.size() > MAX_PENDING) {
-			this.pending.remove(this.pending.keySet().iterator().next());
+			this.pending.pollFirstEntry();
 			if (++this.dropped == 1) {
 				logger.warn("Redis node {} has more than {} unconfirmed releases. The oldest are no longer retried,"
 						+ " and their keys remain until they expire", this.name, MAX_PENDING);
@@ -160,8 +160,7 @@ final class PendingReleases {
 		for (Pending each : batch) {
 			// Move the release to the end of the queue, so that a release that always
 			// fails cannot block the others.
-			this.pending.remove(each.lockValue);
-			this.pending.put(each.lockValue, each);
+			this.pending.putLast(each.lockValue, each);
 			each.resent = true;
 		}
 		if (batch.isEmpty() && this.dropped > 0) {

@@ -164,7 +164,7 @@ public final class RequestTimeouts {
 
 	private long silentSince(Request request) {
 		long start = request.sentAt + Math.max(this.answeredAt - request.sentAt, 0);
-		long delay = Math.min(Math.max(this.progressAt - start, 0), this.maxDelayNanos);
+		long delay = Math.clamp(this.progressAt - start, 0, this.maxDelayNanos);
 		return start + delay;
 	}
 

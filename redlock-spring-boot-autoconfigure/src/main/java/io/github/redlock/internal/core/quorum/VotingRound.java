@@ -273,7 +273,7 @@ public final class VotingRound {
 
 	public @Nullable Throwable lastError() {
 		List<Vote.Failed> failures = votesOf(Vote.Failed.class);
-		return failures.isEmpty() ? null : failures.get(failures.size() - 1).error();
+		return failures.isEmpty() ? null : failures.getLast().error();
 	}
 
 	/**

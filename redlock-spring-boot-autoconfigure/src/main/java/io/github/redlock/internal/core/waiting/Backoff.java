@@ -206,8 +206,8 @@ public final class Backoff {
 	Duration entryLifetime(int polling) {
 		long interval = Math.max(Math.max(Nanos.of(this.settings.retryDelay()), Nanos.of(this.settings.retryJitter())),
 				polling * NANOS_PER_POLL);
-		return Duration.ofNanos(Math.min(Math.max(POLLS_PER_ENTRY_LIFETIME * interval, MIN_ENTRY_LIFETIME_NANOS),
-				MAX_ENTRY_LIFETIME_NANOS));
+		return Duration.ofNanos(
+				Math.clamp(POLLS_PER_ENTRY_LIFETIME * interval, MIN_ENTRY_LIFETIME_NANOS, MAX_ENTRY_LIFETIME_NANOS));
 	}
 
 }

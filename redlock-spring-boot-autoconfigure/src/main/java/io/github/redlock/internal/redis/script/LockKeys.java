@@ -111,7 +111,7 @@ public final class LockKeys {
 	/** Return the keys of a lock request in the order that {@code batch.lua} expects. */
 	List<String> requestKeys(List<String> resources, boolean repair, boolean fenced) {
 		if (resources.size() == 1 && !repair) {
-			String resource = resources.get(0);
+			String resource = resources.getFirst();
 			int slot = slot(resource);
 			return fenced ? List.of(lockKey(resource), queueKey(resource, slot), fenceKey(slot))
 					: List.of(lockKey(resource), queueKey(resource, slot));

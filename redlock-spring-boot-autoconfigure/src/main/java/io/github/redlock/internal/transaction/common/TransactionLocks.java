@@ -6,7 +6,6 @@
 package io.github.redlock.internal.transaction.common;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,8 +69,7 @@ public final class TransactionLocks {
 	 * of them. No scope is kept after this call.
 	 */
 	public synchronized List<LockScope> drain() {
-		List<LockScope> scopes = new ArrayList<>(this.kept.values());
-		Collections.reverse(scopes);
+		List<LockScope> scopes = List.copyOf(this.kept.values()).reversed();
 		this.kept.clear();
 		this.unmarked.clear();
 		this.drained = true;

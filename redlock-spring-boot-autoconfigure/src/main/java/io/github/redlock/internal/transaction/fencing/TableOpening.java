@@ -292,7 +292,7 @@ public final class TableOpening {
 			this.nextRetry = null;
 			this.hurried = false;
 			start();
-			scheduleRetry(Math.min(Math.max(delay + delay / 4, MIN_DELAY_NANOS), MAX_DELAY_NANOS));
+			scheduleRetry(Math.clamp(delay + delay / 4, MIN_DELAY_NANOS, MAX_DELAY_NANOS));
 		}
 	}
 
