@@ -82,7 +82,7 @@ public record RedlockHealth(boolean up, Map<String, Object> details) {
 				return client.get().probe().get(PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 			}
 		}
-		catch (InterruptedException ex) {
+		catch (InterruptedException _) {
 			Thread.currentThread().interrupt();
 		}
 		catch (ExecutionException | TimeoutException ex) {

@@ -36,7 +36,7 @@ record RedlockContextCustomizer(boolean inMemory) implements ContextCustomizer {
 				.getPropertySources()
 				.addFirst(new MapPropertySource("AutoConfigureRedlock", Map.of("redlock.mode", "in-memory")));
 		}
-		context.addApplicationListener((ContextRefreshedEvent event) -> warnIfLockingIsInactive(context));
+		context.addApplicationListener((ContextRefreshedEvent _) -> warnIfLockingIsInactive(context));
 	}
 
 	private static void warnIfLockingIsInactive(ConfigurableApplicationContext context) {

@@ -257,7 +257,7 @@ public final class PauseSimulation implements LongFunction<String> {
 				Run.this.holders.add(lock);
 				within(2 * TTL.toMillis(), () -> {
 					Run.this.holders.remove(lock);
-					CompletionStage<?> unused = lock.releaseAsync();
+					var _ = lock.releaseAsync();
 				});
 			}
 

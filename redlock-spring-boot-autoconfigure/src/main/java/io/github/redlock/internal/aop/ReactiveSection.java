@@ -245,7 +245,7 @@ public final class ReactiveSection {
 	}
 
 	private Mono<Object> exit(@Nullable Throwable error) {
-		return Mono.fromFuture(this.section.exitAsync(error).whenComplete((outcome, failure) -> close()), true)
+		return Mono.fromFuture(this.section.exitAsync(error).whenComplete((_, _) -> close()), true)
 			.flatMap((outcome) -> this.canceled ? Mono.empty() : Mono.error(outcome));
 	}
 

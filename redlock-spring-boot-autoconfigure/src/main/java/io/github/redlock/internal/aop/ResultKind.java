@@ -165,7 +165,7 @@ public enum ResultKind {
 		try {
 			return ResolvableType.forMethodReturnType(method, targetClass);
 		}
-		catch (NoSuchElementException ex) {
+		catch (NoSuchElementException _) {
 			// Kotlin 2.4.21 has no Java type for Nothing as a suspending function's
 			// result. A proxy of Spring 7.1.1 asks for it too, so each call would fail.
 			throw new MethodDescription(method).unsupported(

@@ -100,13 +100,13 @@ final class TaskDecorators {
 				returned.completeExceptionally(ex);
 			}
 			if (this.pending.getAndSet(null) != null) {
-				return returned.<@Nullable Object>thenApply((ignored) -> {
+				return returned.<@Nullable Object>thenApply((_) -> {
 					throw new IllegalStateException("A TaskDecorator returned without running the locked method");
 				});
 			}
 			// Started work must end under its lock, even if a decorator fails.
 			return started.<@Nullable Object>thenCompose((stage) -> stage)
-				.<@Nullable Object>thenCompose((value) -> returned.<@Nullable Object>thenApply((ignored) -> value));
+				.<@Nullable Object>thenCompose((value) -> returned.<@Nullable Object>thenApply((_) -> value));
 		}
 
 	}

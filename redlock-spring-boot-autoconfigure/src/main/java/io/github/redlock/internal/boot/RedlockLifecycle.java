@@ -94,7 +94,7 @@ public final class RedlockLifecycle implements SmartLifecycle {
 			.map((redlock) -> redlock.active().whenReleased().toCompletableFuture())
 			.toArray(CompletableFuture<?>[]::new);
 		CompletionStage<Void> all = CompletableFuture.allOf(released);
-		all.whenComplete((ignored, error) -> callback.run());
+		all.whenComplete((_, _) -> callback.run());
 	}
 
 	private static void logHeld(List<LockHandle> held) {

@@ -39,7 +39,7 @@ public final class ProcessName {
 		try {
 			return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
 		}
-		catch (IOException ex) {
+		catch (IOException _) {
 			return "";
 		}
 	}

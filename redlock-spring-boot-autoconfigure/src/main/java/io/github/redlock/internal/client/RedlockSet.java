@@ -54,7 +54,7 @@ public record RedlockSet(String name, DefaultRedlock redlock, @Nullable RedisLoc
 			disconnect();
 		}
 		else {
-			CompletableFuture<?> unused = this.redlock.active().whenIdle().thenRun(this::disconnect);
+			var _ = this.redlock.active().whenIdle().thenRun(this::disconnect);
 		}
 	}
 

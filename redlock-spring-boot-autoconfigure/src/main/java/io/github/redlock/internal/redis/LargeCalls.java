@@ -71,7 +71,7 @@ final class LargeCalls {
 
 	List<ScriptCall> removeAll() {
 		List<ScriptCall> calls = List.copyOf(this.waiting);
-		calls.forEach((call) -> remove());
+		calls.forEach((_) -> remove());
 		return calls;
 	}
 

@@ -67,7 +67,7 @@ final class MovingSlots {
 			if (!this.waiting.containsKey(call.slot())) {
 				schedule(call.slot());
 			}
-			this.waiting.computeIfAbsent(call.slot(), (slot) -> new ArrayList<>()).add(call);
+			this.waiting.computeIfAbsent(call.slot(), (_) -> new ArrayList<>()).add(call);
 		}
 	}
 

@@ -87,7 +87,7 @@ final class NodeInspector implements Inspectable {
 	private void notifyNextWaiter(String resource) {
 		LockRequest request = new LockRequest(List.of(resource), UUID.randomUUID().toString(), Duration.ZERO,
 				LockRequest.NO_TOKEN);
-		this.node.send(new LockMessage(LockCommand.RELEASE, request), (vote) -> {
+		this.node.send(new LockMessage(LockCommand.RELEASE, request), (_) -> {
 		});
 	}
 

@@ -87,7 +87,7 @@ final class NotificationSubscription implements Cancellable {
 				}
 			}
 		}
-		catch (InterruptedException ex) {
+		catch (InterruptedException _) {
 			Thread.currentThread().interrupt();
 		}
 	}

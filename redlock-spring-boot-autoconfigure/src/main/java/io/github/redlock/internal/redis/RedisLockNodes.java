@@ -125,7 +125,7 @@ public final class RedisLockNodes implements AutoCloseable {
 		catch (TimeoutException | ExecutionException ex) {
 			logger.debug("Some Redis servers have not answered their first probe", ex);
 		}
-		catch (InterruptedException ex) {
+		catch (InterruptedException _) {
 			Thread.currentThread().interrupt();
 		}
 	}

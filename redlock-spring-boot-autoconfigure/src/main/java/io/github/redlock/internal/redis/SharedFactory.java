@@ -134,7 +134,7 @@ final class SharedFactory implements Supplier<ConnectionSource> {
 		try {
 			return source.servers();
 		}
-		catch (RuntimeException ex) {
+		catch (RuntimeException _) {
 			// A subclass can need a current tenant to answer.
 			return null;
 		}

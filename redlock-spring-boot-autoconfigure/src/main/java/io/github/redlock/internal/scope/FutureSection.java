@@ -55,11 +55,11 @@ public final class FutureSection<T extends @Nullable Object> {
 		// Never run the work on the caller's thread, even if the lock is granted
 		// immediately. If the work waits for something that the caller does only after
 		// this method returns, the thread would wait for itself.
-		CompletionStage<T> unused = this.section.enterAsync(LockScope::acquireAsync)
-			.<CompletionStage<T>>handleAsync((entered, error) -> starter.start(() -> begin(error, work, fallback)))
+		var _ = this.section.enterAsync(LockScope::acquireAsync)
+			.<CompletionStage<T>>handleAsync((_, error) -> starter.start(() -> begin(error, work, fallback)))
 			.<T>thenCompose((stage) -> stage)
 			.whenComplete(this::finish);
-		unused = this.result.whenComplete((value, error) -> {
+		var _ = this.result.whenComplete((_, _) -> {
 			if (this.result.isCancelled()) {
 				this.section.cancel(this::cancelWork);
 			}
@@ -101,7 +101,7 @@ public final class FutureSection<T extends @Nullable Object> {
 
 	/** Cancel the given future if the work is canceled, now or later. */
 	public void cancelWithWork(Future<?> future) {
-		CompletionStage<Void> unused = this.cancellation.thenRun(() -> {
+		var _ = this.cancellation.thenRun(() -> {
 			try {
 				future.cancel(true);
 			}

@@ -33,7 +33,7 @@ public final class LossWatch {
 		CompletionStage<Object> first = CompletableFuture
 			.anyOf(Stream.concat(locks.stream().map((lock) -> lock.lost().toCompletableFuture()), Stream.of(this.ended))
 				.toArray(CompletableFuture<?>[]::new));
-		first.whenComplete((end, error) -> {
+		first.whenComplete((end, _) -> {
 			if (end != this) {
 				action.run();
 			}

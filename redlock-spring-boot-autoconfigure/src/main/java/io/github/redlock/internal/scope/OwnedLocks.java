@@ -50,7 +50,7 @@ final class OwnedLocks {
 
 	private void remove(DefaultLockHandle lock) {
 		for (String resource : lock.resources()) {
-			this.byResource.computeIfPresent(resource, (key, locks) -> (locks.size() == 1) ? null
+			this.byResource.computeIfPresent(resource, (_, locks) -> (locks.size() == 1) ? null
 					: locks.stream().filter((each) -> !each.equals(lock)).toList());
 		}
 	}

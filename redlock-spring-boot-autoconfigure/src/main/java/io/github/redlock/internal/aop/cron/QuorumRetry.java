@@ -84,7 +84,7 @@ public final class QuorumRetry {
 		try {
 			time.sleep(pause);
 		}
-		catch (InterruptedException ex) {
+		catch (InterruptedException _) {
 			Thread.currentThread().interrupt();
 			throw failure;
 		}

@@ -109,7 +109,7 @@ public final class ScheduleIntervals {
 					? Optional.of(DurationFormatterUtils.detectAndParse(text, Unit.fromChronoUnit(unit)))
 					: Optional.of(Duration.of(number, unit)).filter((period) -> !period.isNegative());
 		}
-		catch (IllegalArgumentException ex) {
+		catch (IllegalArgumentException _) {
 			// The schedule is disabled, or the scheduler reports that it is invalid.
 			return Optional.empty();
 		}

@@ -59,7 +59,7 @@ public final class ResourceName {
 	 * Convert a value to a key, or return {@code null} if the value is not supported.
 	 */
 	public static @Nullable String of(@Nullable Object value) {
-		return of(value, (text) -> {
+		return of(value, (_) -> {
 		});
 	}
 

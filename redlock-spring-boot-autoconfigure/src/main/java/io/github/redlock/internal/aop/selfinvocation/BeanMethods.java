@@ -139,7 +139,7 @@ final class BeanMethods {
 			return Set.of();
 		}
 		return this.locks.computeIfAbsent(body.id(),
-				(id) -> LockAnnotations
+				(_) -> LockAnnotations
 					.findEffective(method, isOverridden(body) ? method.getDeclaringClass() : this.beanClass)
 					.stream()
 					.flatMap((annotation) -> KnownLock.of(annotation.synthesize(),

@@ -126,7 +126,7 @@ final class SelfCalls {
 			return element.getSort() == Type.OBJECT && receiver
 				.isAssignableFrom(ClassUtils.forName(element.getClassName(), this.beanClass.getClassLoader()));
 		}
-		catch (ClassNotFoundException | LinkageError ex) {
+		catch (ClassNotFoundException | LinkageError _) {
 			return true;
 		}
 	}

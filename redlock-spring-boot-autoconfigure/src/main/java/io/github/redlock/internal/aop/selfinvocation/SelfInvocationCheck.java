@@ -224,7 +224,7 @@ public final class SelfInvocationCheck {
 		}
 
 		private void check(Body target, Body source, int line, Set<KnownLock> held, PassedParameters arguments) {
-			SelfInvocationCheck.this.reached.computeIfAbsent(target.id(), (id) -> new HashSet<>()).addAll(held);
+			SelfInvocationCheck.this.reached.computeIfAbsent(target.id(), (_) -> new HashSet<>()).addAll(held);
 			List<KnownLock> missing = this.methods.locksOf(target)
 				.stream()
 				.filter((needed) -> held.stream()

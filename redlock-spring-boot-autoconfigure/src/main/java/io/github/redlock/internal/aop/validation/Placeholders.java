@@ -22,7 +22,7 @@ final class Placeholders {
 			try {
 				return Objects.requireNonNullElse(beanFactory.resolveEmbeddedValue(text), "");
 			}
-			catch (IllegalArgumentException ex) {
+			catch (IllegalArgumentException _) {
 				return text;
 			}
 		};

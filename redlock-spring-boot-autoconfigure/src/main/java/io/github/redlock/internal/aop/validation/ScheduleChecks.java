@@ -163,7 +163,7 @@ public final class ScheduleChecks {
 	private Optional<MethodDescription> findWithoutHold(Method method, List<DistributedLockAttributes> locks) {
 		return locks.stream()
 			.filter((lock) -> lock.description().scheduled() && lock.options().holdAtLeast().isEmpty())
-			.filter((lock) -> LockAnnotations.schedules(method)
+			.filter((_) -> LockAnnotations.schedules(method)
 				.stream()
 				.anyMatch((each) -> !Scheduled.CRON_DISABLED.equals(this.placeholders.resolveStringValue(each.cron()))))
 			.map(DistributedLockAttributes::description)

@@ -105,7 +105,7 @@ public final class LockedMethodAotProcessor implements BeanFactoryInitialization
 
 	@Override
 	public BeanFactoryInitializationAotContribution processAheadOfTime(ConfigurableListableBeanFactory beanFactory) {
-		return (generation, code) -> new Registrar(beanFactory, generation.getRuntimeHints().reflection()).register();
+		return (generation, _) -> new Registrar(beanFactory, generation.getRuntimeHints().reflection()).register();
 	}
 
 	/** Run an analysis, which fails if a class refers to a library that is absent. */
@@ -332,7 +332,7 @@ public final class LockedMethodAotProcessor implements BeanFactoryInitialization
 			super(false);
 			setResourceLoader(new DefaultResourceLoader(classLoader));
 			// Without a filter, Spring would list only the classes in a component index.
-			addIncludeFilter((reader, readers) -> true);
+			addIncludeFilter((_, _) -> true);
 		}
 
 		@Override

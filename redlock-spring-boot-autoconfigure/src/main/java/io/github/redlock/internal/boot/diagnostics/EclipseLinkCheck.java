@@ -43,7 +43,7 @@ public final class EclipseLinkCheck {
 				try {
 					check(factory.unwrap(Session.class).getDescriptors().values(), openInView);
 				}
-				catch (PersistenceException ex) {
+				catch (PersistenceException _) {
 					logger.warn(
 							"EclipseLink's caches were not checked, because its database is unavailable. Make sure that no entity"
 									+ " without a version is in the shared cache, or is used with open-in-view");

@@ -52,7 +52,7 @@ public final class UnprotectedStacks {
 						.anyMatch((element) -> MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY)
 							.isPresent(DS_TRANSACTIONAL));
 		}
-		catch (IllegalStateException ex) {
+		catch (IllegalStateException _) {
 			// The class refers to a library that is not on the classpath.
 			return false;
 		}

@@ -141,7 +141,7 @@ public final class DeclaredLocks {
 				return (this.transaction == null || !this.transaction.isReadOnly())
 						&& Proxies.findClient(this.lock.redlock().get()).isPresent() && this.lock.isFenced();
 			}
-			catch (IllegalArgumentException ex) {
+			catch (IllegalArgumentException _) {
 				// The annotation conflicts with the properties, which the validator
 				// explains.
 				return false;

@@ -36,7 +36,7 @@ record FencingReport(Set<String> checked, Map<String, ManagedDatabase> databases
 		for (String name : managers) {
 			Status status = this.checked.contains(name) ? status(this.databases.get(name), this.delays.get(name))
 					: Status.UNCHECKED;
-			groups.computeIfAbsent(status, (key) -> new ArrayList<>()).add(name);
+			groups.computeIfAbsent(status, (_) -> new ArrayList<>()).add(name);
 		}
 		groups.forEach((status, group) -> logger.atLevel(status.level())
 			.log("Under exclusive locks, the transactions of {} {}", group, status.text()));

@@ -64,7 +64,7 @@ public final class FencingStartup implements SmartInitializingSingleton {
 		createLazyManagers(qualifiers);
 		Optional<MethodDescription> reactive = (this.mode != FencingMode.DISABLED && !this.beans.names().isEmpty())
 				? this.locks.fencedReactiveMethod() : Optional.empty();
-		reactive.ifPresent((method) -> this.beans.createLazyDefault());
+		reactive.ifPresent((_) -> this.beans.createLazyDefault());
 		Map<String, Supplier<@Nullable ManagedDatabase>> managers = this.guard.completeStartup(this.beanFactory);
 		reactive.ifPresent((method) -> managers.values()
 			.stream()
@@ -111,7 +111,7 @@ public final class FencingStartup implements SmartInitializingSingleton {
 
 	private void openAndReport(Map<String, Supplier<@Nullable ManagedDatabase>> managers, Set<String> qualifiers) {
 		Map<String, ManagedDatabase> databases = new TreeMap<>();
-		managers.forEach((name, database) -> databases.computeIfAbsent(name, (key) -> database.get()));
+		managers.forEach((name, database) -> databases.computeIfAbsent(name, (_) -> database.get()));
 		Map<String, FencingObstacle> delays = new NeededTables(this.locks, this.beans, this.mode).open(databases,
 				qualifiers);
 		Set<String> names = new TreeSet<>(managers.keySet());

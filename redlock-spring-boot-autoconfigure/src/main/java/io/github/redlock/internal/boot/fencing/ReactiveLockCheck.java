@@ -30,7 +30,7 @@ final class ReactiveLockCheck {
 		try {
 			database.open();
 		}
-		catch (FencingObstacle ex) {
+		catch (FencingObstacle _) {
 			// The database is supported, or cannot be identified yet.
 			throw unfenceable(method);
 		}

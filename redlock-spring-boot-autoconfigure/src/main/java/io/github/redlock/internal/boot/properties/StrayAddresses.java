@@ -86,7 +86,7 @@ final class StrayAddresses {
 		try {
 			return file.getContentAsString(StandardCharsets.ISO_8859_1).lines().map(String::stripLeading).toList();
 		}
-		catch (IOException ex) {
+		catch (IOException _) {
 			// The properties can come from a source that cannot be read again.
 			return List.of();
 		}

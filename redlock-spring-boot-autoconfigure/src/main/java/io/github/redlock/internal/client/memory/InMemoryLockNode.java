@@ -283,7 +283,7 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 	}
 
 	private Resource resource(String resource) {
-		return this.resources.computeIfAbsent(resource, (absent) -> new Resource()).purge();
+		return this.resources.computeIfAbsent(resource, (_) -> new Resource()).purge();
 	}
 
 	private Entry entry(LockRequest request, Duration lifetime, boolean blocked) {
@@ -358,7 +358,7 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 			Ticket ticket = request.ticket();
 			if (ticket != null) {
 				this.waiters.compute(ticket,
-						(key, known) -> waiting ? entry(request, ticket.lifetime(), !isEligible(request)) : null);
+						(_, _) -> waiting ? entry(request, ticket.lifetime(), !isEligible(request)) : null);
 			}
 		}
 

@@ -96,7 +96,7 @@ public final class InMemoryNodes {
 			try {
 				lock.extend();
 			}
-			catch (LockLostException ex) {
+			catch (LockLostException _) {
 				// This exception is expected, because the lock keys were deleted above.
 			}
 			catch (IllegalStateException ex) {

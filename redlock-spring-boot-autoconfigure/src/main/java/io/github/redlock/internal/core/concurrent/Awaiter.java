@@ -53,7 +53,7 @@ public interface Awaiter {
 	private BooleanSupplier completionOf(CompletableFuture<?> future) {
 		Thread thread = Thread.currentThread();
 		CompletionStage<?> stage = future;
-		stage.whenComplete((result, error) -> wake(thread));
+		stage.whenComplete((_, _) -> wake(thread));
 		return future::isDone;
 	}
 
@@ -68,7 +68,7 @@ public interface Awaiter {
 					wait.run();
 					return;
 				}
-				catch (InterruptedException ex) {
+				catch (InterruptedException _) {
 					interrupted = true;
 				}
 			}

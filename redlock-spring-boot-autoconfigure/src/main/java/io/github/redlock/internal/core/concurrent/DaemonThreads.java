@@ -67,7 +67,7 @@ public final class DaemonThreads {
 			executor.execute(task);
 			return true;
 		}
-		catch (OutOfMemoryError ex) {
+		catch (OutOfMemoryError _) {
 			return false;
 		}
 	}

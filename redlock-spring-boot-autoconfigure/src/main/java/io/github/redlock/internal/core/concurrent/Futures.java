@@ -50,10 +50,10 @@ public final class Futures {
 				try {
 					return interrupted ? future.get(1, TimeUnit.SECONDS) : future.get();
 				}
-				catch (InterruptedException ex) {
+				catch (InterruptedException _) {
 					interrupted = true;
 				}
-				catch (TimeoutException ex) {
+				catch (TimeoutException _) {
 					logger.debug("Interrupted while waiting for {}; holding the lock until it completes", future);
 				}
 				if (locks.isEmpty()) {

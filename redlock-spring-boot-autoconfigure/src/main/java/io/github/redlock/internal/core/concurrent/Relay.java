@@ -167,7 +167,7 @@ public final class Relay {
 			try {
 				return this.ended.join();
 			}
-			catch (StackOverflowError ex) {
+			catch (StackOverflowError _) {
 				// A virtual thread with a very deep stack cannot park, but its caller
 				// relies on the effect of the step.
 				while (!this.ended.isDone()) {

@@ -87,7 +87,7 @@ public final class EventDispatcher {
 			Recipient recipient = new Recipient(listener, executor);
 			for (Class<?> type : EVENT_TYPES) {
 				if (listener.supportsEventType(type.asSubclass(RedlockEvent.class))) {
-					this.recipients.computeIfAbsent(type, (first) -> new ArrayList<>()).add(recipient);
+					this.recipients.computeIfAbsent(type, (_) -> new ArrayList<>()).add(recipient);
 				}
 			}
 		}

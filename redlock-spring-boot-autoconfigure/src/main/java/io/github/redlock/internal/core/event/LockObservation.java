@@ -163,7 +163,7 @@ public final class LockObservation {
 			throw ex;
 		}
 		CompletionStage<T> end = result;
-		end.whenComplete((value, error) -> {
+		end.whenComplete((_, error) -> {
 			if (error != null) {
 				failed(error);
 			}

@@ -66,7 +66,7 @@ public final class ActiveLocks {
 
 	private volatile boolean abandoning;
 
-	volatile KeyListener keyListener = (remaining, released) -> {
+	volatile KeyListener keyListener = (_, _) -> {
 	};
 
 	public ActiveLocks(Executor executor) {
@@ -223,10 +223,10 @@ public final class ActiveLocks {
 				whenReleased().get(Nanos.of(timeout), TimeUnit.NANOSECONDS);
 			}
 		}
-		catch (ExecutionException | TimeoutException ex) {
+		catch (ExecutionException | TimeoutException _) {
 			// Stop waiting. The 'close()' method reports any remaining locks as lost.
 		}
-		catch (InterruptedException ex) {
+		catch (InterruptedException _) {
 			Thread.currentThread().interrupt();
 		}
 	}

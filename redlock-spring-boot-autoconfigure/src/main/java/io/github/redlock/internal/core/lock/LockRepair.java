@@ -126,7 +126,7 @@ final class LockRepair {
 				later(0, () -> repairableNodes(failed).forEach(this::repair));
 			}
 		};
-		failed.setOwner((round, node, vote) -> examine.run());
+		failed.setOwner((_, _, _) -> examine.run());
 		examine.run();
 	}
 
@@ -204,7 +204,7 @@ final class LockRepair {
 
 	private void check() {
 		this.timer = null;
-		sendCheck((round, node, vote) -> {
+		sendCheck((round, _, _) -> {
 			if (round.isWon()) {
 				watch(round);
 			}
@@ -229,7 +229,7 @@ final class LockRepair {
 	private void verify(long retryDelay) {
 		VotingRound renewal = this.lastRenewal;
 		AtomicBoolean decided = new AtomicBoolean();
-		sendCheck((round, node, vote) -> {
+		sendCheck((round, _, _) -> {
 			if ((round.isWon() || round.isDenied() || round.isComplete()) && decided.compareAndSet(false, true)) {
 				later(0, () -> verified(round, renewal, retryDelay));
 			}

@@ -87,7 +87,7 @@ public final class LockValueGenerator implements Supplier<String> {
 			random.nextBytes(new byte[BYTES]);
 			return random;
 		}
-		catch (NoSuchAlgorithmException ex) {
+		catch (NoSuchAlgorithmException _) {
 			return new SecureRandom();
 		}
 	}

@@ -47,7 +47,7 @@ record FencingCounterCopy(TimeSource time, List<MembershipStore> nodes, Consumer
 		int to = Math.min(from + BATCH_SIZE, end);
 		CompletionStage<Void> batch = CompletableFuture
 			.allOf(IntStream.range(from, to).mapToObj(this::copyCounter).toArray(CompletableFuture<?>[]::new));
-		batch.whenComplete((nothing, error) -> this.time.schedule(0, () -> batchEnded(to, end, error)));
+		batch.whenComplete((_, error) -> this.time.schedule(0, () -> batchEnded(to, end, error)));
 	}
 
 	private void batchEnded(int to, int end, @Nullable Throwable error) {
@@ -78,7 +78,7 @@ record FencingCounterCopy(TimeSource time, List<MembershipStore> nodes, Consumer
 			Function<MembershipStore, CompletableFuture<Long>> request) {
 		List<CompletableFuture<Long>> responses = nodes.stream().map(request).toList();
 		return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
-			.thenApply((nothing) -> responses.stream().map(CompletableFuture::join).toList());
+			.thenApply((_) -> responses.stream().map(CompletableFuture::join).toList());
 	}
 
 }

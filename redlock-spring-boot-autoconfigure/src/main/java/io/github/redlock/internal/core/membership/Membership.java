@@ -263,16 +263,15 @@ public final class Membership implements ActiveLocks.KeyListener {
 		// If the startup ended before, the application's first locks would time out.
 		this.nodes.time.schedule(((number == 1) ? MAX_STARTUP_PERIODS : 1) * this.periodNanos, finish);
 		for (MembershipStore store : this.stores) {
-			write(store).thenAccept((texts) -> replies.put(store, Reply.parse(texts)))
-				.whenComplete((nothing, error) -> {
-					if (error != null) {
-						logger.debug("Failed to send a heartbeat to {}", store.address(), error);
-					}
-					boolean all = pending.decrementAndGet() == 0;
-					if (all || replies.size() >= this.nodes.quorum.size) {
-						this.nodes.time.schedule(all ? 0 : this.periodNanos / STARTUP_RATE, finish);
-					}
-				});
+			write(store).thenAccept((texts) -> replies.put(store, Reply.parse(texts))).whenComplete((_, error) -> {
+				if (error != null) {
+					logger.debug("Failed to send a heartbeat to {}", store.address(), error);
+				}
+				boolean all = pending.decrementAndGet() == 0;
+				if (all || replies.size() >= this.nodes.quorum.size) {
+					this.nodes.time.schedule(all ? 0 : this.periodNanos / STARTUP_RATE, finish);
+				}
+			});
 		}
 	}
 

@@ -141,7 +141,7 @@ final class PendingReleases {
 		}
 		CompletionStage<Void> votes = CompletableFuture
 			.allOf(batch.stream().map(this::send).toArray(CompletableFuture<?>[]::new));
-		votes.whenComplete((nothing, error) -> {
+		votes.whenComplete((_, _) -> {
 			if (endBatch(batch)) {
 				resend();
 			}

@@ -322,7 +322,7 @@ public final class VotingRound {
 	public static String group(Map<String, String> problemsByNode) {
 		Map<String, StringJoiner> nodes = new LinkedHashMap<>();
 		problemsByNode
-			.forEach((node, problem) -> nodes.computeIfAbsent(problem, (key) -> new StringJoiner(", ")).add(node));
+			.forEach((node, problem) -> nodes.computeIfAbsent(problem, (_) -> new StringJoiner(", ")).add(node));
 		StringJoiner text = new StringJoiner("; ");
 		nodes.forEach((problem, names) -> text.add(names + ": " + problem));
 		return text.toString();

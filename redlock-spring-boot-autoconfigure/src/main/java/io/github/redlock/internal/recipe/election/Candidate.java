@@ -134,7 +134,7 @@ final class Candidate {
 				}
 			}
 		}
-		catch (InterruptedException ex) {
+		catch (InterruptedException _) {
 			Thread.currentThread().interrupt();
 			return;
 		}
@@ -231,7 +231,7 @@ final class Candidate {
 		this.nodes.events.fire(LeaderRevokedEvent.class,
 				(set) -> new LeaderRevokedEvent(set, this.name, end.description));
 		Runnable revoked = this.callbacks.onRevoked;
-		invoke("onRevoked", (revoked != null) ? (unused) -> revoked.run() : null, lock);
+		invoke("onRevoked", (revoked != null) ? (_) -> revoked.run() : null, lock);
 		return end.isPlanned() || this.nodes.time.nanoTime() - start >= MAX_BACKOFF_NANOS;
 	}
 
@@ -274,7 +274,7 @@ final class Candidate {
 				TimeUnit.NANOSECONDS.timedWait(this, nanos);
 			}
 		}
-		catch (InterruptedException ex) {
+		catch (InterruptedException _) {
 			logger.debug("Leader election '{}' was interrupted", this.displayName);
 		}
 	}

@@ -20,7 +20,7 @@ public record Address(String host, int port) {
 			return equals(other) || (this.port == other.port
 					&& InetAddress.getByName(this.host).equals(InetAddress.getByName(other.host)));
 		}
-		catch (UnknownHostException ex) {
+		catch (UnknownHostException _) {
 			return false;
 		}
 	}

@@ -148,7 +148,7 @@ public final class AddressMistakes {
 		try {
 			return new URI("//[" + text.replaceFirst("%[\\w.-]+$", "") + "]").getHost() != null;
 		}
-		catch (URISyntaxException ex) {
+		catch (URISyntaxException _) {
 			return false;
 		}
 	}

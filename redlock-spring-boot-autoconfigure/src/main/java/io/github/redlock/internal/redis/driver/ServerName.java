@@ -39,7 +39,7 @@ public record ServerName(SNIHostName name) {
 		try {
 			return isIpAddress(host) ? Stream.empty() : Stream.of(new ServerName(new SNIHostName(host)));
 		}
-		catch (IllegalArgumentException ex) {
+		catch (IllegalArgumentException _) {
 			// TLS does not allow this name, for example because of an underscore.
 			return Stream.empty();
 		}

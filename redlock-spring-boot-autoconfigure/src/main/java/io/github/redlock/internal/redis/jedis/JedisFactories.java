@@ -38,7 +38,7 @@ final class JedisFactories {
 			@Nullable ServerName name, Duration connectTimeout) {
 		JedisClientConfiguration configuration = original.getClientConfiguration();
 		// Use a proxy, because the builder cannot turn the pool off.
-		InvocationHandler overrides = (proxy, method, arguments) -> switch (method.getName()) {
+		InvocationHandler overrides = (_, method, arguments) -> switch (method.getName()) {
 			case "isUsePooling" -> false;
 			case "getConnectTimeout", "getReadTimeout" -> connectTimeout;
 			// Add no parameters if there are none, because they would replace Jedis's

@@ -211,11 +211,11 @@ final class LettuceDriverConnection extends DriverConnection {
 			try {
 				all.get(timeout.toNanos() / TIMEOUT_PARTS, TimeUnit.NANOSECONDS);
 			}
-			catch (ExecutionException | TimeoutException ex) {
+			catch (ExecutionException | TimeoutException _) {
 				// Ignore the exception here, because 'replyOf()' reports the outcome of
 				// each call.
 			}
-			catch (InterruptedException ex) {
+			catch (InterruptedException _) {
 				Thread.currentThread().interrupt();
 				return;
 			}

@@ -105,10 +105,10 @@ public final class LettuceFactorySource extends FactorySource<LettuceConnectionF
 			}
 			return false;
 		}
-		catch (IllegalArgumentException ex) {
+		catch (IllegalArgumentException _) {
 			return false;
 		}
-		catch (IllegalStateException ex) {
+		catch (IllegalStateException _) {
 			return true;
 		}
 	}

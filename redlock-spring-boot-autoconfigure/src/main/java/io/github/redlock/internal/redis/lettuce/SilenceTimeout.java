@@ -111,7 +111,7 @@ final class SilenceTimeout extends ChannelDuplexHandler {
 			return;
 		}
 		long before = this.reads;
-		Future<?> unused = context.executor()
+		var _ = context.executor()
 			.schedule(() -> watch(context, limit, (this.reads == before) ? remainingParts - 1 : PARTS, done, onTimeout),
 					limit.toNanos() / PARTS, TimeUnit.NANOSECONDS);
 	}

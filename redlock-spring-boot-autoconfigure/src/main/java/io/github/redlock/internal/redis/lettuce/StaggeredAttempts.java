@@ -70,7 +70,7 @@ final class StaggeredAttempts {
 		try {
 			first.get(interval.toNanos(), TimeUnit.NANOSECONDS);
 		}
-		catch (ExecutionException | TimeoutException ex) {
+		catch (ExecutionException | TimeoutException _) {
 			// The caller examines the future.
 		}
 		catch (InterruptedException ex) {

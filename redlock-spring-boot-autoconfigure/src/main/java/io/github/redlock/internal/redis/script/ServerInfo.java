@@ -32,7 +32,7 @@ public record ServerInfo(Map<String, String> fields) {
 		return new ServerInfo(text.lines()
 			.map((line) -> line.split(":", 2))
 			.filter((pair) -> pair.length == 2)
-			.collect(Collectors.toMap((pair) -> pair[0], (pair) -> pair[1].strip(), (first, second) -> first)));
+			.collect(Collectors.toMap((pair) -> pair[0], (pair) -> pair[1].strip(), (first, _) -> first)));
 	}
 
 	public Optional<String> get(String field) {

@@ -184,7 +184,7 @@ public final class ClusterConnector {
 		Map<Address, String> found = new HashMap<>();
 		for (Object each : ranges) {
 			List<?> range = (List<?>) each;
-			masters.computeIfAbsent(addressOf((List<?>) range.get(2), source), (master) -> new BitSet())
+			masters.computeIfAbsent(addressOf((List<?>) range.get(2), source), (_) -> new BitSet())
 				.set(number(range.get(0)), number(range.get(1)) + 1);
 			for (Object server : range.subList(2, range.size())) {
 				found.put(addressOf((List<?>) server, source), hostNameOf((List<?>) server));

@@ -72,7 +72,7 @@ public final class DnsCacheBypass {
 		try {
 			return List.of(InetAddress.getAllByName(host));
 		}
-		catch (UnknownHostException ex) {
+		catch (UnknownHostException _) {
 			return List.of();
 		}
 	}

@@ -58,7 +58,7 @@ public final class SentinelAgreement {
 			try {
 				Address named = question.apply(sentinel);
 				Address server = votes.keySet().stream().filter(named::isSameServer).findFirst().orElse(named);
-				votes.computeIfAbsent(server, (key) -> new HashSet<>()).add(sentinel);
+				votes.computeIfAbsent(server, (_) -> new HashSet<>()).add(sentinel);
 				answers.add("Sentinel " + sentinel + " names " + named);
 			}
 			catch (RuntimeException ex) {

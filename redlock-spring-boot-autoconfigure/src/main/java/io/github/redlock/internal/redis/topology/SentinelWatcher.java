@@ -133,7 +133,7 @@ final class SentinelWatcher implements DriverConnection.Watcher {
 				delay = poll(master) ? POLL_MILLIS : Math.min(2 * delay, MAX_BACKOFF_MILLIS);
 			}
 		}
-		catch (InterruptedException ex) {
+		catch (InterruptedException _) {
 			Thread.currentThread().interrupt();
 		}
 		finally {

@@ -70,7 +70,7 @@ public final class Warnings implements Serializable {
 			return;
 		}
 		String method = method(scope);
-		Set<String> reported = this.lateTransactions.computeIfAbsent(method, (key) -> ConcurrentHashMap.newKeySet());
+		Set<String> reported = this.lateTransactions.computeIfAbsent(method, (_) -> ConcurrentHashMap.newKeySet());
 		// Report each transaction name once. All unnamed transactions count as one,
 		// because telling them apart takes a stack walk, which is too slow for each call.
 		if (reported.size() < MAX_TRANSACTIONS && reported.add(transaction + " " + checksSnapshot)) {
@@ -116,7 +116,7 @@ public final class Warnings implements Serializable {
 
 	/** Return the innermost application method on the stack of the current thread. */
 	private static String caller() {
-		return caller((frame) -> false).orElse("A method");
+		return caller((_) -> false).orElse("A method");
 	}
 
 	/** Return the application method that has begun a programmatic transaction. */

@@ -42,7 +42,7 @@ final class FencingFailureLog {
 		long now = this.clock.getAsLong();
 		String kind = failure.getClass().getName() + ((failure.getCause() instanceof SQLException cause)
 				? cause.getSQLState() + cause.getErrorCode() : "");
-		Limit limit = this.limits.computeIfAbsent(kind, (key) -> new Limit(new AtomicLong(now), new AtomicInteger()));
+		Limit limit = this.limits.computeIfAbsent(kind, (_) -> new Limit(new AtomicLong(now), new AtomicInteger()));
 		long next = limit.nextAt.get();
 		if (now - next < 0 || !limit.nextAt.compareAndSet(next, now + INTERVAL_NANOS)) {
 			limit.omitted.incrementAndGet();

@@ -266,7 +266,7 @@ final class FencingStatements {
 	List<String> findOldKeys(JdbcTemplate jdbc, long token, String after) {
 		Object[] arguments = this.dialect.findsOldKeysInKeyOrder() ? new Object[] { after, token }
 				: new Object[] { token };
-		return jdbc.query(this.oldKeys, (row, number) -> row.getString(1), arguments);
+		return jdbc.query(this.oldKeys, (row, _) -> row.getString(1), arguments);
 	}
 
 	/**

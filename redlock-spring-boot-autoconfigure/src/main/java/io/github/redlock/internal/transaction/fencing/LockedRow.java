@@ -38,7 +38,7 @@ record LockedRow(Place place, String key, long token, Row state, BooleanSupplier
 				throw endedTooEarly();
 			}
 			if (read) {
-				byPlace.computeIfAbsent(row.place, (place) -> new ArrayList<>()).add(row);
+				byPlace.computeIfAbsent(row.place, (_) -> new ArrayList<>()).add(row);
 			}
 		}
 		byPlace.forEach(LockedRow::verify);

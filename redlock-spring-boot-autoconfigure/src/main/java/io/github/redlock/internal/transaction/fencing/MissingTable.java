@@ -161,7 +161,7 @@ public final class MissingTable {
 		return this.jdbc.query(
 				"SELECT DISTINCT pg_get_userbyid(c.relowner) " + POSTGRESQL_TABLES
 						+ (owns ? " AND NOT pg_has_role(c.relowner, current_user, 'USAGE')" : "") + " ORDER BY 1",
-				(row, number) -> row.getString(1), this.schema);
+				(row, _) -> row.getString(1), this.schema);
 	}
 
 	private boolean isPublished() {

@@ -79,7 +79,7 @@ public final class Routing {
 			}
 			return connectsLazily(manager) ? !isObservedPool(dataSource) : unwrap(dataSource, POOLS).isEmpty();
 		}
-		catch (SQLException | RuntimeException ex) {
+		catch (SQLException | RuntimeException _) {
 			// The data source does not support unwrapping, or has no current target.
 			return true;
 		}
@@ -92,7 +92,7 @@ public final class Routing {
 		try {
 			return dataSource.isWrapperFor(LazyConnectionDataSourceProxy.class);
 		}
-		catch (SQLException ex) {
+		catch (SQLException _) {
 			return true;
 		}
 	}

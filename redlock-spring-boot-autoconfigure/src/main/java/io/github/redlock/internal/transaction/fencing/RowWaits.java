@@ -98,7 +98,7 @@ final class RowWaits {
 	/** Record that the transaction no longer has any row. */
 	void clear() {
 		this.held.forEach((lock) -> HOLDERS.remove(lock, this));
-		this.joined.keySet().forEach((lock) -> WORKERS.computeIfPresent(lock, (key, workers) -> workers.leave()));
+		this.joined.keySet().forEach((lock) -> WORKERS.computeIfPresent(lock, (_, workers) -> workers.leave()));
 		this.joined.clear();
 	}
 
@@ -132,7 +132,7 @@ final class RowWaits {
 			try {
 				return this.firstAttempt.await(timeout.toMillis(), TimeUnit.MILLISECONDS) && this.reachedRow;
 			}
-			catch (InterruptedException ex) {
+			catch (InterruptedException _) {
 				Thread.currentThread().interrupt();
 				return this.reachedRow;
 			}

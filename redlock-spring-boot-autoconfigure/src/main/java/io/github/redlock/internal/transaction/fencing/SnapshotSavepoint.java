@@ -63,7 +63,7 @@ public final class SnapshotSavepoint {
 			savepoint.execute("SAVEPOINT " + NAME);
 			return savepoint;
 		}
-		catch (SQLException ex) {
+		catch (SQLException _) {
 			return null;
 		}
 	}

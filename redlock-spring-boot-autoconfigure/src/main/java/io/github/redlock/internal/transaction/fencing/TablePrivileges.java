@@ -34,7 +34,7 @@ final class TablePrivileges {
 				case H2 -> null;
 			};
 		}
-		catch (SQLException | DataAccessException ex) {
+		catch (SQLException | DataAccessException _) {
 			// The table is missing, or the user may not even look into its schema.
 			return null;
 		}
@@ -49,7 +49,7 @@ final class TablePrivileges {
 		return jdbc.queryForObject(
 				"SELECT pg_get_userbyid(relowner), quote_ident(current_user), quote_ident(n.nspname) || '.' || quote_ident(relname), relrowsecurity"
 						+ " FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = to_regclass(?)",
-				(row, number) -> "As its owner, " + MessageValues.format(row.getString(1)) + ", run: "
+				(row, _) -> "As its owner, " + MessageValues.format(row.getString(1)) + ", run: "
 						+ grant(row.getString(3), row.getString(2))
 						+ (row.getBoolean(4) ? " Also disable its row-level security." : ""),
 				sql.table);
@@ -58,7 +58,7 @@ final class TablePrivileges {
 	private static String onMySql(JdbcTemplate jdbc, FencingStatements sql, @Nullable String schema) {
 		return jdbc.queryForObject(
 				"SELECT CURRENT_USER(), TABLE_SCHEMA, TABLE_NAME FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?",
-				(row, number) -> {
+				(row, _) -> {
 					String user = row.getString(1);
 					int at = user.lastIndexOf('@');
 					return "As an administrator, run: " + grant(

@@ -71,7 +71,7 @@ record BasicValue(Type type, Object value, SessionImplementor session) {
 					? basic.convertToRelationalValue(this.value)
 					: this.type.disassemble(this.value, this.session, null);
 		}
-		catch (ClassCastException | UnsupportedOperationException ex) {
+		catch (ClassCastException | UnsupportedOperationException _) {
 			// A custom type that is never cached need not have such a form.
 			return new Object();
 		}

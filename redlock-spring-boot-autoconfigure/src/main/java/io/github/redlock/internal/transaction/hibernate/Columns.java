@@ -56,9 +56,9 @@ final class Columns {
 
 	private static Set<String> of(ModelPart part) {
 		Set<String> names = new HashSet<>();
-		part.forEachSelectable((index, column) -> names
-			.add((column.getContainingTableExpression() + "." + column.getSelectionExpression())
-				.toLowerCase(Locale.ROOT)));
+		part.forEachSelectable(
+				(_, column) -> names.add((column.getContainingTableExpression() + "." + column.getSelectionExpression())
+					.toLowerCase(Locale.ROOT)));
 		return names;
 	}
 

@@ -69,7 +69,7 @@ record LoadedCollection(EntityEntry owner, CollectionType type, CollectionPersis
 			return false;
 		}
 		AtomicBoolean written = new AtomicBoolean();
-		visit(owner.getPersister().getPropertyTypes(), state, context, (type, contents) -> {
+		visit(owner.getPersister().getPropertyTypes(), state, context, (_, contents) -> {
 			CollectionEntry entry = context.getCollectionEntry(contents);
 			if (contents.isDirty() || entry == null || entry.getLoadedPersister() == null) {
 				written.set(true);
@@ -83,7 +83,7 @@ record LoadedCollection(EntityEntry owner, CollectionType type, CollectionPersis
 	 * maintain this collection.
 	 */
 	boolean isInverse() {
-		return this.persister.isInverse() || isStoredBy((attribute) -> true);
+		return this.persister.isInverse() || isStoredBy((_) -> true);
 	}
 
 	/** Return whether some attributes of an element store its link to the owner. */

@@ -95,7 +95,7 @@ final class OlderEntities {
 		BatchFetchQueue queue = this.session.getPersistenceContextInternal().getBatchFetchQueue();
 		this.entities.keySet().forEach((entry) -> queue.removeSubselect(entry.getEntityKey()));
 		try {
-			failUnlessDeleted(compare(Purpose.UPDATE), (entry) -> true);
+			failUnlessDeleted(compare(Purpose.UPDATE), (_) -> true);
 			if (this.matched.stream().anyMatch(EntityComparison::hasUpdates)) {
 				copyValues();
 			}

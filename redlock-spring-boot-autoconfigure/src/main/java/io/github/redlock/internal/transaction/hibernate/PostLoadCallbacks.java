@@ -22,7 +22,7 @@ record PostLoadCallbacks(PostLoadEventListener delegate) implements PostLoadEven
 
 	/** Replace Hibernate's listener in one step, because other threads may be loading. */
 	static void install(EventListenerGroup<PostLoadEventListener> group) {
-		group.fireEventOnEachListener(group, (PostLoadEventListener listener, EventListenerGroup<?> unused) -> {
+		group.fireEventOnEachListener(group, (PostLoadEventListener listener, EventListenerGroup<?> _) -> {
 			if (listener.getClass() == DefaultPostLoadEventListener.class) {
 				PostLoadCallbacks replacement = new PostLoadCallbacks(listener);
 				group.addDuplicationStrategy(replacement);

@@ -106,7 +106,7 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 				}
 			}
 			KeptLocks kept = (KeptLocks) context.getResources()
-				.computeIfAbsent(KeptLocks.class, (key) -> new KeptLocks());
+				.computeIfAbsent(KeptLocks.class, (_) -> new KeptLocks());
 			GuardedReactiveTransaction transaction = new GuardedReactiveTransaction(context, warnings, kept,
 					view.<Owner>getOrEmpty(Owner.class).orElseGet(Owner::new));
 			synchronizations.add(transaction);

@@ -79,10 +79,10 @@ public final class KeptLocks {
 	synchronized void keep(TransactionLocks transaction, LockScope scope) {
 		if (transaction.keep(scope)) {
 			Map<String, Set<DefaultLockHandle>> index = this.transactions.computeIfAbsent(transaction,
-					(key) -> new HashMap<>());
+					(_) -> new HashMap<>());
 			for (DefaultLockHandle lock : scope.locks()) {
 				lock.resources()
-					.forEach((resource) -> index.computeIfAbsent(resource, (key) -> new LinkedHashSet<>(2)).add(lock));
+					.forEach((resource) -> index.computeIfAbsent(resource, (_) -> new LinkedHashSet<>(2)).add(lock));
 			}
 		}
 	}
@@ -142,16 +142,16 @@ public final class KeptLocks {
 			}
 		}
 		for (String resource : claim.resources()) {
-			this.waiting.computeIfAbsent(resource, (key) -> new LinkedHashSet<>(2)).add(waiter);
+			this.waiting.computeIfAbsent(resource, (_) -> new LinkedHashSet<>(2)).add(waiter);
 		}
-		CompletableFuture<?> unused = entry.whenComplete((scope, error) -> forget(waiter));
+		var _ = entry.whenComplete((_, _) -> forget(waiter));
 		return entry;
 	}
 
 	private synchronized void forget(Waiter waiter) {
 		for (String resource : waiter.claim.resources()) {
 			this.waiting.computeIfPresent(resource,
-					(key, waiters) -> (waiters.remove(waiter) && waiters.isEmpty()) ? null : waiters);
+					(_, waiters) -> (waiters.remove(waiter) && waiters.isEmpty()) ? null : waiters);
 		}
 	}
 

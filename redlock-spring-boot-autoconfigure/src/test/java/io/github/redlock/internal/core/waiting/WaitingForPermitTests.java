@@ -85,7 +85,7 @@ class WaitingForPermitTests {
 		}
 		List<Long> grants = new ArrayList<>();
 		for (CompletableFuture<LockHandle> call : waiters(PERMITS, instances, limited)) {
-			CompletableFuture<Void> unused = call.thenRun(() -> grants.add(millis()));
+			var _ = call.thenRun(() -> grants.add(millis()));
 		}
 		advance((int) (expiries.get(0) - millis()));
 		this.cluster.clearLogs();
