@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the starter once and tests the same jars with different Redis versions. The results are
+# Builds the starter once, and tests the same jars in several applications and on each supported server. The results are
 # printed as a table and saved to target/table.md. Each row runs one suite on real servers:
 #
 #   bare         the application in this directory, with only the starter, and so without Spring Data Redis
@@ -85,7 +85,7 @@ for row in side-effects side-effects-feign displaced-jedis; do
 	nice -n 19 side-effects/run.sh "$row" "$boot" "${maven[@]}" &
 	side_effects[$row]=$!
 done
-for kind in bare full nodes production; do
+for kind in bare full production; do
 	run $kind ""
 done
 for kind in full nodes; do

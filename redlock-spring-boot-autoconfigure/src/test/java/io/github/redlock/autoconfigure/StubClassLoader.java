@@ -19,7 +19,7 @@ public final class StubClassLoader extends ClassLoader {
 	public StubClassLoader(String addedClass, ClassLoader parent) {
 		super(parent);
 		ClassWriter writer = new ClassWriter(0);
-		writer.visit(Opcodes.V17, Opcodes.ACC_PUBLIC, addedClass.replace('.', '/'), null, "java/lang/Object", null);
+		writer.visit(Opcodes.V25, Opcodes.ACC_PUBLIC, addedClass.replace('.', '/'), null, "java/lang/Object", null);
 		byte[] bytes = writer.toByteArray();
 		defineClass(addedClass, bytes, 0, bytes.length);
 	}

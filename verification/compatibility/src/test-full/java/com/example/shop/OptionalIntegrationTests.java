@@ -66,7 +66,7 @@ class OptionalIntegrationTests {
 		// Disable Spring Boot's Redis health indicator, because the application's own
 		// Redis connection does not point to a running server.
 		this.shops.with("management.health.redis.enabled=false");
-		// Since Spring Boot 4.2, the timer for active observations must be enabled.
+		// The timer for active observations is disabled by default.
 		this.shops.with("management.metrics.observations.include-active-long-task-timer=true");
 		this.context = this.shops.onServers(Driver.DEFAULT).start(Desk.class);
 		this.redlock = this.context.getBean(Redlock.class);

@@ -7,7 +7,7 @@ package io.github.redlock.internal.transaction.hibernate;
 
 import io.github.redlock.support.requests.RequestsContract;
 
-/** Runs the generated requests on H2, with the Hibernate of this build. */
+/** Runs the generated requests on H2. */
 class RequestsTests extends RequestsContract {
 
 	RequestsTests() {

@@ -40,11 +40,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
  * Compares what generated programs read and store with and without open-in-view, after a
- * rival has changed their row. The compatibility tests run this contract with each
- * version of Hibernate. The system properties {@code views.seed} and {@code views.count}
- * select other programs.
+ * rival has changed their row. The system properties {@code views.seed} and
+ * {@code views.count} select other programs.
  */
-public abstract class OpenInViewContract {
+class OpenInViewTests {
 
 	private static final long SEED = Long.getLong("views.seed", 1);
 
