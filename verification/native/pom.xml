@@ -15,8 +15,6 @@
 
 	<properties>
 		<java.version>25</java.version>
-		<!-- The tested version. It also selects the reachability metadata of the drivers. -->
-		<native-build-tools-plugin.version>1.1.18</native-build-tools-plugin.version>
 	</properties>
 
 	<dependencies>
@@ -74,7 +72,7 @@
 			<dependencies>
 				<dependency>
 					<groupId>org.springframework.boot</groupId>
-					<artifactId>spring-boot-starter-web</artifactId>
+					<artifactId>spring-boot-starter-webmvc</artifactId>
 				</dependency>
 				<dependency>
 					<groupId>org.springframework.boot</groupId>

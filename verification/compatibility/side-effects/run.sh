@@ -21,7 +21,7 @@ mkdir -p "$out"
 facts() {
 	local file=$out/$1
 	MAVEN_OPTS=-XX:TieredStopAtLevel=1 "${maven[@]}" -q -f "$here" -P "$1" -Dspring-boot.version="$boot" \
-		-Dredlock.version="$version" org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath \
+		-Dredlock.version="$version" org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath \
 		-Dmdep.outputFile="$file.classpath"
 	javac -proc:none -cp "$(< "$file.classpath")" -d "$file.classes" "${sources[@]}"
 	# The node is never contacted successfully, so the library's own log is turned off. The warning about an early bean is
