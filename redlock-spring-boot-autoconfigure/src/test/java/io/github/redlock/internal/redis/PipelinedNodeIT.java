@@ -211,13 +211,10 @@ class PipelinedNodeIT {
 
 	enum Driver {
 
-		/**
-		 * A Jedis connection that keeps one socket, as with older Spring Data Redis
-		 * versions.
-		 */
+		/** A Jedis factory whose connections each keep one socket. */
 		JEDIS_SOCKET,
 
-		/** A Jedis factory with default settings, which pools in newer versions. */
+		/** A Jedis factory with default settings, which pools its sockets. */
 		JEDIS,
 
 		/** A Lettuce factory that pools and reconnects, as that of Spring Boot does. */

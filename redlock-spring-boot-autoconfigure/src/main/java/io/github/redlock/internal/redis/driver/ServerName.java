@@ -58,7 +58,7 @@ public record ServerName(SNIHostName name) {
 			return original;
 		}
 		SSLParameters copy = new SSLParameters();
-		// Copy the properties by name, because later Java versions have added more.
+		// SSLParameters has no copy constructor.
 		BeanUtils.copyProperties(original, copy);
 		copy.setServerNames(List.of(this.name));
 		return copy;
