@@ -43,6 +43,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ProxyType;
+import org.springframework.context.annotation.Proxyable;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.security.access.AccessDeniedException;
 import org.springframework.security.access.annotation.Secured;
@@ -222,6 +224,13 @@ class AuthorizationTests {
 			setup.as(CLERK, context, () -> assertThat(reports.print()).isEqualTo("printed"));
 			setup.as("driver", context, () -> assertRejected(reports::print));
 		});
+	}
+
+	@Test
+	void rejectsFinalClassWhoseInterfaceProxyHidesAnnotationsFromShiro() {
+		Setup.SHIRO.runner()
+			.withUserConfiguration(FinalThrottled.class)
+			.run(failsWith("FinalThrottled", "hides", "'print'", "@Proxyable"));
 	}
 
 	@ParameterizedTest
@@ -751,6 +760,11 @@ class AuthorizationTests {
 		public String print() {
 			return "printed";
 		}
+
+	}
+
+	@Proxyable(ProxyType.INTERFACES)
+	static final class FinalThrottled extends Throttled {
 
 	}
 

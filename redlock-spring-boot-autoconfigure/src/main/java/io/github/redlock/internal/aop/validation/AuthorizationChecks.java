@@ -136,8 +136,8 @@ final class AuthorizationChecks {
 							"Cannot lock the methods of " + type.getName() + ": the JDK proxy for its locks hides the"
 									+ " authorization annotation of '" + method.getName()
 									+ "' from a second auto-proxy creator, such as Apache Shiro's.",
-							"Remove spring.aop.auto=false and spring.aop.proxy-target-class=false, or move the class's"
-									+ " authorization annotations to the methods of its interface.");
+							"Remove spring.aop.auto=false, spring.aop.proxy-target-class=false and any @Proxyable that selects"
+									+ " interfaces, or move the class's authorization annotations to the methods of its interface.");
 				});
 		}
 	}

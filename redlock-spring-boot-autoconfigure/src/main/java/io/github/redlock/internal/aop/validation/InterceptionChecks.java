@@ -16,10 +16,7 @@ import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.key.AnnotatedMethod;
 import io.github.redlock.internal.aop.key.MethodDescription;
 
-import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.MergedAnnotation;
@@ -41,27 +38,26 @@ final class InterceptionChecks {
 	/** Marks the listener of a dead-letter topic, and lacks that meta-annotation. */
 	private static final String KAFKA_DLT_HANDLER = "org.springframework.kafka.annotation.DltHandler";
 
-	/** The bean definitions that can hold the {@code proxyTargetClass} setting. */
-	private static final String[] PROXY_SETTINGS = { AutoProxyUtils.DEFAULT_PROXY_CONFIG_BEAN_NAME,
-			AopConfigUtils.AUTO_PROXY_CREATOR_BEAN_NAME };
-
 	private final ConfigurableListableBeanFactory beanFactory;
+
+	private final ProxyTypes proxyTypes;
 
 	InterceptionChecks(ConfigurableListableBeanFactory beanFactory) {
 		this.beanFactory = beanFactory;
+		this.proxyTypes = new ProxyTypes(beanFactory);
 	}
 
 	/** Reject a final class before Spring fails to create a subclass proxy for it. */
-	void rejectFinalClass(Class<?> type) {
+	void rejectFinalClass(Class<?> type, String beanName) {
 		// Lambdas and existing JDK proxies are final but acceptable, because Spring
 		// always wraps them in a JDK proxy instead of subclassing them.
-		if (Modifier.isFinal(type.getModifiers()) && !type.isHidden() && !Proxy.isProxyClass(type)
-				&& usesSubclassProxy(type)) {
+		if (Modifier.isFinal(type.getModifiers()) && !type.isHidden() && !Proxy.isProxyClass(type)) {
 			Set<Method> methods = LockAnnotations.lockedMethods(type);
-			if (!methods.isEmpty()) {
+			if (!methods.isEmpty() && this.proxyTypes.isSubclass(type, beanName)) {
 				throw new MethodDescription(methods.iterator().next()).unsupported(
 						"the class is final, so no proxy can extend it and intercept the method",
-						"Remove the 'final' modifier" + KOTLIN);
+						"Remove the 'final' modifier" + KOTLIN
+								+ ", or declare the method in an interface and give the bean @Proxyable(INTERFACES)");
 			}
 		}
 	}
@@ -74,7 +70,8 @@ final class InterceptionChecks {
 	 */
 	void rejectUndeclaredClass(Class<?> type, String beanName) {
 		Set<Method> methods = LockAnnotations.lockedMethods(type);
-		if (methods.isEmpty() || !this.beanFactory.containsBeanDefinition(beanName) || !usesSubclassProxy(type)) {
+		if (methods.isEmpty() || !this.beanFactory.containsBeanDefinition(beanName)
+				|| !this.proxyTypes.isSubclass(type, beanName)) {
 			return;
 		}
 		Class<?> declared = this.beanFactory.getBeanDefinition(beanName).getResolvableType().resolve(type);
@@ -84,13 +81,6 @@ final class InterceptionChecks {
 							+ ", so the native image contains no proxy for its class " + type.getName(),
 					"Declare that class as the return type of the @Bean method, and give it a name if it is anonymous");
 		}
-	}
-
-	private boolean usesSubclassProxy(Class<?> type) {
-		return type.getInterfaces().length == 0 || Stream.of(PROXY_SETTINGS)
-			.filter(this.beanFactory::containsBeanDefinition)
-			.map((name) -> this.beanFactory.getBeanDefinition(name).getPropertyValues().get("proxyTargetClass"))
-			.anyMatch(Boolean.TRUE::equals);
 	}
 
 	static void checkMethod(Method method, Class<?> type) {
@@ -146,15 +136,10 @@ final class InterceptionChecks {
 		if (Stream.of(bean.getClass().getInterfaces())
 			.flatMap((each) -> Stream.of(each.getMethods()))
 			.noneMatch((declared) -> AnnotatedMethod.isImplementedBy(declared, method, type))) {
-			String secondCreator = AopUtils.isAopProxy(AopProxyUtils.getSingletonTarget(bean))
-					? ". A second auto-proxy creator has proxied this bean. If that creator is Apache Shiro's, also add the dependency"
-							+ " org.aspectj:aspectjweaver, with which Shiro omits it. If you have defined it, call its"
-							+ " setProxyTargetClass(true)"
-					: "";
 			throw new MethodDescription(method).unsupported(
 					"the bean uses a JDK proxy, and none of its interfaces declares the method",
-					"Declare the method in an interface, or set spring.aop.proxy-target-class=true and do not set"
-							+ " spring.aop.auto=false" + secondCreator);
+					"Declare the method in an interface that the proxy exposes, or give the bean @Proxyable(TARGET_CLASS)."
+							+ " To use subclass proxies by default, remove spring.aop.auto=false and spring.aop.proxy-target-class=false");
 		}
 	}
 
