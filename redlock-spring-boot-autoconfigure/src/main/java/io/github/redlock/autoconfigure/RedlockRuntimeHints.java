@@ -24,7 +24,6 @@ import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.ReflectionHints;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
-import org.springframework.aot.hint.TypeReference;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.config.Task;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
@@ -73,11 +72,6 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 	}
 
 	private static void registerConnections(RuntimeHints hints) {
-		// The settings for one server of an application's Jedis factory are a proxy.
-		TypeReference settings = TypeReference
-			.of("org.springframework.data.redis.connection.jedis.JedisClientConfiguration");
-		hints.proxies().registerJdkProxy(settings);
-		hints.reflection().registerType(settings, MemberCategory.INVOKE_PUBLIC_METHODS);
 		// ServerName copies these settings as bean properties. Without the hint, the copy
 		// would lack all of them, including the verification of the host name.
 		hints.reflection().registerType(SSLParameters.class, MemberCategory.INVOKE_PUBLIC_METHODS);

@@ -21,7 +21,6 @@ import org.springframework.aot.hint.TypeReference;
 import org.springframework.aot.hint.predicate.ReflectionHintsPredicates;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
-import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.scheduling.config.Task;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -75,16 +74,11 @@ class RedlockRuntimeHintsTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(classes = { SSLParameters.class, JedisClientConfiguration.class, Runnable.class,
-			RedlockHealth.State.class, RedlockStatus.FailureReason.class })
+	@ValueSource(classes = { SSLParameters.class, Runnable.class, RedlockHealth.State.class,
+			RedlockStatus.FailureReason.class })
 	void registersPublicMethods(Class<?> type) {
 		assertThat(this.reflection.onType(type).withMemberCategory(MemberCategory.INVOKE_PUBLIC_METHODS))
 			.accepts(this.hints);
-	}
-
-	@Test
-	void registersProxyOfJedisSettings() {
-		assertThat(RuntimeHintsPredicates.proxies().forInterfaces(JedisClientConfiguration.class)).accepts(this.hints);
 	}
 
 	@ParameterizedTest

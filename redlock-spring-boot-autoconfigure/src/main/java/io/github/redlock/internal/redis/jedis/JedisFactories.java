@@ -5,8 +5,6 @@
 
 package io.github.redlock.internal.redis.jedis;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -15,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisClientConfiguration.JedisClientConfigurationBuilder;
+import org.springframework.data.redis.connection.jedis.JedisClientConfiguration.JedisSslClientConfigurationBuilder;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.util.StringUtils;
 
 /**
  * Connects to single servers with the settings of an application's Jedis factory. This
@@ -36,24 +37,33 @@ final class JedisFactories {
 	 */
 	static JedisConnectionFactory dedicatedCopy(JedisConnectionFactory original, RedisStandaloneConfiguration server,
 			@Nullable ServerName name, Duration connectTimeout) {
-		JedisClientConfiguration configuration = original.getClientConfiguration();
-		// Use a proxy, because the builder cannot turn the pool off.
-		InvocationHandler overrides = (_, method, arguments) -> switch (method.getName()) {
-			case "isUsePooling" -> false;
-			case "getConnectTimeout", "getReadTimeout" -> connectTimeout;
-			// Add no parameters if there are none, because they would replace Jedis's
-			// default verification.
-			case "getSslParameters" ->
-				configuration.getSslParameters().map((ssl) -> (name != null) ? name.addTo(ssl) : ssl);
-			default -> method.invoke(configuration, arguments);
-		};
 		JedisConnectionFactory factory = new JedisConnectionFactory(server,
-				(JedisClientConfiguration) Proxy.newProxyInstance(JedisClientConfiguration.class.getClassLoader(),
-						new Class<?>[] { JedisClientConfiguration.class }, overrides));
+				withoutPool(original.getClientConfiguration(), name, connectTimeout));
 		// Create one Jedis instance for each connection.
 		factory.setUseUnifiedJedis(false);
 		factory.afterPropertiesSet();
 		return factory;
+	}
+
+	private static JedisClientConfiguration withoutPool(JedisClientConfiguration original, @Nullable ServerName name,
+			Duration timeout) {
+		JedisClientConfigurationBuilder copy = JedisClientConfiguration.builder()
+			.connectTimeout(timeout)
+			.readTimeout(timeout)
+			.protocol(original.getProtocol());
+		original.getClientName().filter(StringUtils::hasText).ifPresent(copy::clientName);
+		original.getClientConfigCustomizer().ifPresent(copy::customizeClientConfig);
+		if (original.isUseSsl()) {
+			JedisSslClientConfigurationBuilder ssl = copy.useSsl();
+			original.getSslSocketFactory().ifPresent(ssl::sslSocketFactory);
+			original.getHostnameVerifier().ifPresent(ssl::hostnameVerifier);
+			// Add no parameters if there are none, because they would replace Jedis's
+			// default verification.
+			original.getSslParameters()
+				.map((parameters) -> (name != null) ? name.addTo(parameters) : parameters)
+				.ifPresent(ssl::sslParameters);
+		}
+		return copy.build();
 	}
 
 	/**
