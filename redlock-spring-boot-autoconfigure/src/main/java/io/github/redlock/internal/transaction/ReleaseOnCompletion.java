@@ -35,7 +35,7 @@ import org.springframework.util.ReflectionUtils;
  * lock until its work ends. By then, Spring has reset the JDBC connection to auto-commit,
  * which takes a round trip on MySQL. Releasing the lock before that reset would be
  * faster, but could lose updates. A callback such as {@code afterCommit} can still write
- * on the connection, and in Spring Framework 7.1.0, only the reset commits that write.
+ * on the connection, and in Spring Framework 7.1, only the reset commits that write.
  */
 final class ReleaseOnCompletion implements TransactionSynchronization {
 

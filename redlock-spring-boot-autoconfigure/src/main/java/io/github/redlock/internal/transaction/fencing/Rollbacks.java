@@ -11,7 +11,7 @@ import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionTimedOutException;
 
 /**
- * Makes Spring roll back after a failure that directly precedes the commit. Spring 7.1.0
+ * Makes Spring roll back after a failure that directly precedes the commit. Spring 7.1
  * takes a {@link TransactionException} from a {@code beforeCommit} callback for a failure
  * of the commit itself, and does not expect a checked exception there. In both cases, it
  * skips the rollback. Restoring auto-commit on the connection then commits the work.

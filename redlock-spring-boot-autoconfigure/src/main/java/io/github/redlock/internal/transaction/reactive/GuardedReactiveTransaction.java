@@ -141,7 +141,7 @@ public final class GuardedReactiveTransaction implements TransactionSynchronizat
 
 	/**
 	 * Check every second whether the transaction has ended, and release its locks if so.
-	 * Spring 7.1.0 skips {@link #afterCompletion} after some failures of a commit, and if
+	 * Spring 7.1 skips {@link #afterCompletion} after some failures of a commit, and if
 	 * an inner transaction is canceled. Without this check, the locks would then be
 	 * renewed forever.
 	 * @param remaining how long the transaction may stay open after its subscription has
