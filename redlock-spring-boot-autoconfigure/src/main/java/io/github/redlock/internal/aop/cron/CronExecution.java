@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.github.redlock.internal.core.event.LockObservation.Work;
@@ -40,7 +39,11 @@ import org.springframework.scheduling.support.SimpleTriggerContext;
  */
 public final class CronExecution {
 
-	private static final ScopedValue<Optional<CronExecution>> CURRENT = ScopedValue.newInstance();
+	/**
+	 * Not a scoped value, because a locked method could then no longer fork into a
+	 * {@code StructuredTaskScope} of its caller. The JDK rejects a changed binding there.
+	 */
+	private static final ThreadLocal<@Nullable CronExecution> CURRENT = new ThreadLocal<>();
 
 	/** How far the clock of another instance can be behind without repeating a time. */
 	private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
@@ -79,7 +82,7 @@ public final class CronExecution {
 
 	/** Return the execution that is running on the current thread, if any. */
 	public static @Nullable CronExecution current() {
-		return CURRENT.orElse(Optional.empty()).orElse(null);
+		return CURRENT.get();
 	}
 
 	/** Record the current execution in a call, which may continue on another thread. */
@@ -96,12 +99,22 @@ public final class CronExecution {
 	/** Run work with an execution as the current one, and then restore the former one. */
 	public static <T extends @Nullable Object, X extends Throwable> T within(@Nullable CronExecution execution,
 			Work<T, X> work) throws X {
-		return ScopedValue.where(CURRENT, Optional.ofNullable(execution)).call(work::run);
+		CronExecution former = CURRENT.get();
+		CURRENT.set(execution);
+		try {
+			return work.run();
+		}
+		finally {
+			CURRENT.set(former);
+		}
 	}
 
 	/** Run work without a result {@linkplain #within within} an execution. */
 	public static void runWithin(@Nullable CronExecution execution, Runnable work) {
-		ScopedValue.where(CURRENT, Optional.ofNullable(execution)).run(work);
+		CronExecution.<@Nullable Void, RuntimeException>within(execution, () -> {
+			work.run();
+			return null;
+		});
 	}
 
 	/** Return this execution as a method sees it that has reserved its time. */
