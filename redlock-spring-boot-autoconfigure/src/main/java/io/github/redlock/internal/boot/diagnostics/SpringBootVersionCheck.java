@@ -35,6 +35,8 @@ final class SpringBootVersionCheck implements ApplicationContextInitializer<Conf
 
 	private static final Pattern UNSUPPORTED = Pattern.compile("([1-3]\\.\\d+|4\\.[01])\\..*|4\\.2\\.0(-.*)?");
 
+	private static final Pattern MODULE_JAR = Pattern.compile("/spring-boot-[^/]+\\.jar!/META-INF/");
+
 	/**
 	 * The modules whose version Spring Boot no longer manages. Another library can bring
 	 * an old one into an application that is up to date.
@@ -47,7 +49,7 @@ final class SpringBootVersionCheck implements ApplicationContextInitializer<Conf
 		check("spring-boot", String.valueOf(SpringBootVersion.getVersion()));
 		Objects.requireNonNull(context.getClassLoader())
 			.resources("META-INF/MANIFEST.MF")
-			.filter((url) -> url.getPath().contains("/spring-boot-"))
+			.filter((url) -> MODULE_JAR.matcher(url.getPath()).find())
 			.map(SpringBootVersionCheck::read)
 			.forEach(SpringBootVersionCheck::checkModule);
 	}

@@ -68,6 +68,13 @@ class SpringBootVersionCheckTests {
 		assertThatNoException().isThrownBy(() -> startWith(module, "3.5.16", builder));
 	}
 
+	@Test
+	void ignoresManifestOfApplicationInDirectoryWithSimilarName() throws IOException {
+		Path classes = this.directory.resolve("spring-boot-shop");
+		Files.writeString(Files.createDirectories(classes.resolve("META-INF")).resolve("MANIFEST.MF"), "malformed\n");
+		assertThatNoException().isThrownBy(() -> startWith(classes));
+	}
+
 	private void startWith(String module, String version, String builder) throws IOException {
 		Manifest manifest = new Manifest();
 		Attributes attributes = manifest.getMainAttributes();
@@ -77,7 +84,11 @@ class SpringBootVersionCheckTests {
 		attributes.putValue("Built-By", builder);
 		Path jar = this.directory.resolve(module + "-" + version + ".jar");
 		new JarOutputStream(Files.newOutputStream(jar), manifest).close();
-		try (URLClassLoader loader = new URLClassLoader(new URL[] { jar.toUri().toURL() },
+		startWith(jar);
+	}
+
+	private void startWith(Path entry) throws IOException {
+		try (URLClassLoader loader = new URLClassLoader(new URL[] { entry.toUri().toURL() },
 				getClass().getClassLoader())) {
 			start(loader);
 		}
