@@ -27,11 +27,10 @@ public final class HibernateVersionCheck {
 					"Redlock requires Hibernate " + TESTED_MAJOR
 							+ " to check the entities that were loaded before a lock,"
 							+ " but this application uses Hibernate " + version + ".",
-					"Use Hibernate " + TESTED_MAJOR
-							+ ", for example by removing the setting hibernate.version, or use a"
-							+ " Redlock release that supports your Hibernate. If no locked method uses an entity that was"
-							+ " loaded before its lock, you can set " + CurrentProperties.DETECT_STALE_READS
-							+ "=false instead.");
+					"Use Hibernate " + TESTED_MAJOR + ", for example by removing the setting hibernate.version. "
+							+ CurrentProperties.DETECT_STALE_READS
+							+ "=false also lets the application start, but updates are"
+							+ " then lost if a session loads an entity before its lock, as a request can with open-in-view.");
 		}
 	}
 

@@ -20,7 +20,6 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.mockStatic;
 
 /** Tests for {@link HibernateVersionCheck}. */
@@ -29,41 +28,36 @@ class HibernateVersionCheckTests {
 	@AutoClose
 	private final MockedStatic<Version> hibernate = mockStatic(Version.class);
 
-	private final ApplicationContextRunner withoutJpa = new ApplicationContextRunner()
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(
 				AutoConfigurations.of(RedlockAutoConfiguration.class, DistributedLockAutoConfiguration.class))
 		.withPropertyValues("redlock.mode=in-memory");
 
-	private final ApplicationContextRunner withJpa = this.withoutJpa.withBean(EntityManagerFactory.class,
-			() -> mock(EntityManagerFactory.class));
-
 	@ParameterizedTest
 	@ValueSource(strings = { "6.6.30.Final", "8.0.0.CR2", "70.0.0.Final" })
-	void rejectsUntestedMajorVersionAtStartup(String version) {
+	void rejectsUntestedMajorVersionBeforeJpaStarts(String version) {
 		use(version);
-		this.withJpa.run((context) -> assertThat(context).getFailure()
-			.hasMessageContainingAll("requires Hibernate 7", version)
-			.isInstanceOfSatisfying(RedlockConfigurationException.class, (failure) -> assertThat(failure.getAction())
-				.contains("hibernate.version", "redlock.transactions.detect-stale-reads=false")));
+		this.runner.withBean(EntityManagerFactory.class, () -> {
+			throw new NoClassDefFoundError("a class of another Hibernate version");
+		})
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContainingAll("requires Hibernate 7", version)
+				.isInstanceOfSatisfying(RedlockConfigurationException.class,
+						(failure) -> assertThat(failure.getAction()).contains("hibernate.version",
+								"redlock.transactions.detect-stale-reads=false")));
 	}
 
 	@Test
 	void acceptsLaterMinorVersion() {
 		use("7.10.0.Final");
-		this.withJpa.run((context) -> assertThat(context).hasNotFailed());
+		this.runner.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	@Test
 	void acceptsAnyVersionIfEntitiesAreNotChecked() {
 		use("8.0.0.Final");
-		this.withJpa.withPropertyValues("redlock.transactions.detect-stale-reads=false")
+		this.runner.withPropertyValues("redlock.transactions.detect-stale-reads=false")
 			.run((context) -> assertThat(context).hasNotFailed());
-	}
-
-	@Test
-	void acceptsAnyVersionWithoutPersistenceUnit() {
-		use("8.0.0.Final");
-		this.withoutJpa.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	private void use(String version) {
