@@ -32,6 +32,9 @@ final class InterceptionChecks {
 
 	private static final String KOTLIN = " (in Kotlin, apply the kotlin-spring compiler plugin or declare it open)";
 
+	private static final String PROXYABLE = ", on the @Bean method if there is one, and otherwise on the class."
+			+ " Spring ignores that annotation after AOT processing";
+
 	/** The listener annotations of JMS, Kafka and RabbitMQ have this meta-annotation. */
 	private static final String MESSAGE_MAPPING = "org.springframework.messaging.handler.annotation.MessageMapping";
 
@@ -57,7 +60,8 @@ final class InterceptionChecks {
 				throw new MethodDescription(methods.iterator().next()).unsupported(
 						"the class is final, so no proxy can extend it and intercept the method",
 						"Remove the 'final' modifier" + KOTLIN
-								+ ", or declare the method in an interface and give the bean @Proxyable(INTERFACES)");
+								+ ". Or declare the method in an interface, and use @Proxyable(INTERFACES)"
+								+ PROXYABLE);
 			}
 		}
 	}
@@ -138,8 +142,8 @@ final class InterceptionChecks {
 			.noneMatch((declared) -> AnnotatedMethod.isImplementedBy(declared, method, type))) {
 			throw new MethodDescription(method).unsupported(
 					"the bean uses a JDK proxy, and none of its interfaces declares the method",
-					"Declare the method in an interface that the proxy exposes, or give the bean @Proxyable(TARGET_CLASS)."
-							+ " To use subclass proxies by default, remove spring.aop.auto=false and spring.aop.proxy-target-class=false");
+					"Declare the method in an interface that the proxy exposes, or remove spring.aop.auto=false and"
+							+ " spring.aop.proxy-target-class=false. Or use @Proxyable(TARGET_CLASS)" + PROXYABLE);
 		}
 	}
 

@@ -61,6 +61,12 @@ class ProxyTypesTests {
 				"@Proxyable(INTERFACES)");
 	}
 
+	@Test
+	void namesBeanMethodIfSpringIgnoresAnnotationOnClass() {
+		assertRejected(this.subclassesByDefault.withUserConfiguration(PlainBeanMethod.class), "the class is final",
+				"on the @Bean method");
+	}
+
 	@ParameterizedTest
 	@ValueSource(classes = { FinalWithTargetClass.class, FinalWithMarker.class })
 	void rejectsFinalClassThatNeedsSubclassDespiteTheDefault(Class<?> type) {
@@ -138,6 +144,15 @@ class ProxyTypesTests {
 		@Proxyable(ProxyType.INTERFACES)
 		Shop shop() {
 			return new FinalShop();
+		}
+
+	}
+
+	static class PlainBeanMethod {
+
+		@Bean
+		Shop shop() {
+			return new FinalWithInterfaces();
 		}
 
 	}
