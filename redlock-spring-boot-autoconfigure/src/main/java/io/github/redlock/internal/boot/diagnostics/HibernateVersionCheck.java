@@ -25,12 +25,12 @@ public final class HibernateVersionCheck {
 		if (!version.startsWith(TESTED_MAJOR + ".")) {
 			throw new RedlockConfigurationException(
 					"Redlock requires Hibernate " + TESTED_MAJOR
-							+ " to check the entities that were loaded before a lock,"
-							+ " but this application uses Hibernate " + version + ".",
+							+ " to check the entities that were loaded before a lock," + " but Hibernate " + version
+							+ " is on the classpath.",
 					"Use Hibernate " + TESTED_MAJOR + ", for example by removing the setting hibernate.version. "
 							+ CurrentProperties.DETECT_STALE_READS
-							+ "=false also lets the application start, but updates are"
-							+ " then lost if a session loads an entity before its lock, as a request can with open-in-view.");
+							+ "=false skips this check, but updates can then be lost"
+							+ " if a session loads an entity before its lock, as a request can with open-in-view.");
 		}
 	}
 

@@ -24,7 +24,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.io.UrlResource;
 
 /**
- * Refuses an unsupported Spring Boot version before any bean is defined. Older versions
+ * Rejects an unsupported Spring Boot version before any bean is defined. Older versions
  * would fail later with a linkage error. This class must work with those versions.
  * <p>
  * The version of Spring Boot's core is not enough. With Gradle's {@code platform()}, the

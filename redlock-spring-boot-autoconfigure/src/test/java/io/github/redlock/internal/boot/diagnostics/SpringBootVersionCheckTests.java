@@ -39,7 +39,7 @@ class SpringBootVersionCheckTests {
 	private Path directory;
 
 	@Test
-	void refusesOldCore() {
+	void rejectsOldCore() {
 		try (MockedStatic<SpringBootVersion> core = mockStatic(SpringBootVersion.class)) {
 			core.when(SpringBootVersion::getVersion).thenReturn("4.1.4");
 			assertThatExceptionOfType(RedlockConfigurationException.class)
@@ -50,7 +50,7 @@ class SpringBootVersionCheckTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "2.7.18", "3.5.16", "4.0.11", "4.1.4", "4.2.0-M1", "4.2.0" })
-	void refusesOldModuleBesideCurrentCore(String version) {
+	void rejectsOldModuleAlongsideCurrentCore(String version) {
 		assertThatExceptionOfType(RedlockConfigurationException.class)
 			.isThrownBy(() -> startWith("spring-boot-starter-web", version, "Spring"))
 			.withMessageContainingAll("4.2.1 or later", "spring-boot-starter-web " + version);
