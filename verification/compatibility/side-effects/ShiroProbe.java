@@ -15,14 +15,22 @@ import org.apache.shiro.spring.web.config.ShiroFilterChainDefinition;
 import org.apache.shiro.subject.SimplePrincipalCollection;
 import org.apache.shiro.subject.Subject;
 
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Adds Apache Shiro's authorization to {@link Probe}, and prints whether a caller without the role is rejected. */
 @Configuration(proxyBeanMethods = false)
 public class ShiroProbe {
+
+	/** Shiro's starter enforces a matching strategy for paths that Spring Boot rejects, with or without this library. */
+	@Bean
+	static BeanFactoryPostProcessor withoutShiroProperties(ConfigurableEnvironment environment) {
+		return (_) -> environment.getPropertySources().remove("shiro");
+	}
 
 	@Bean
 	static Staff staff() {
