@@ -12,7 +12,7 @@ import org.apache.shiro.realm.Realm;
 import org.apache.shiro.realm.SimpleAccountRealm;
 import org.apache.shiro.spring.web.config.DefaultShiroFilterChainDefinition;
 import org.apache.shiro.spring.web.config.ShiroFilterChainDefinition;
-import org.apache.shiro.subject.SimplePrincipalCollection;
+import org.apache.shiro.subject.ImmutablePrincipalCollection;
 import org.apache.shiro.subject.Subject;
 
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -72,7 +72,7 @@ public class ShiroProbe {
 	}
 
 	private static Subject subject(String user, SecurityManager securityManager) {
-		return new Subject.Builder(securityManager).principals(new SimplePrincipalCollection(user, "staff"))
+		return new Subject.Builder(securityManager).principals(ImmutablePrincipalCollection.ofSinglePrincipal(user, "staff"))
 			.authenticated(true)
 			.sessionCreationEnabled(false)
 			.buildSubject();

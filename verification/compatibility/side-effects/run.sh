@@ -68,12 +68,17 @@ check_feign() {
 check_shiro() {
 	local profiles
 	sources+=("$here/ShiroProbe.java")
-	compare shiro starter --spring.main.sources=com.example.ShiroProbe --caching=false --server.address=127.0.0.1 --server.port=0
-	for profiles in shiro shiro,starter; do
+	for profiles in shiro shiro,aspectj; do
+		compare $profiles starter --spring.main.sources=com.example.ShiroProbe --caching=false --server.address=127.0.0.1 --server.port=0
+	done
+	for profiles in shiro shiro,starter shiro,aspectj shiro,aspectj,starter; do
 		if ! grep -qx 'rejected the caller without the role' "$out/$profiles.txt"; then
 			echo "$boot $profiles: Shiro did not reject the caller without the role. See $out/$profiles.txt"
 			failed=1
 		fi
+	done
+	# Without AspectJ, Shiro's own creator makes the service lose its transactions, even without the starter.
+	for profiles in shiro,aspectj shiro,aspectj,starter; do
 		if ! grep -qx 'early staff' "$out/$profiles.txt" || ! grep -q '^advisor staff .*Transaction' "$out/$profiles.txt"; then
 			echo "$boot $profiles: the realm's service is not both early and transactional. See $out/$profiles.txt"
 			failed=1
