@@ -71,7 +71,7 @@ run() {
 	echo "| $(cat "$versions" 2> /dev/null || echo "$boot | | | | |") | $kind | $count $result in $((SECONDS - start))s |" | tee -a "$table"
 }
 
-../../mvnw "${maven[@]:1}" -q -f ../.. install -DskipTests -pl redlock-spring-boot-starter -am
+../../mvnw "${maven[@]:1}" -q -f ../.. install -DskipTests -DskipITs -pl redlock-spring-boot-starter -am
 
 {
 	echo "| Spring Boot | Java | Spring Data Redis | Jedis | Lettuce | server | tests | result |"
