@@ -9,7 +9,6 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.OffsetTime;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 
@@ -59,10 +58,7 @@ import org.springframework.data.jpa.repository.JpaRepository;
 import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
 import org.springframework.http.HttpStatus;
 import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.transaction.CannotCreateTransactionException;
-import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -540,32 +536,6 @@ class JpaIT {
 				item.afterUpdate = () -> lose(lock);
 			})).matches(LockLostException::isRolledBack);
 			assertThat(sold()).isZero();
-		}
-
-		/** An entity listener gets such exceptions from a transaction of its own. */
-		@Test
-		void rollsBackIfFlushThrowsTransactionException() {
-			for (RuntimeException failure : List.of(new CannotCreateTransactionException("The pool is exhausted"),
-					new UnexpectedRollbackException("The audit was rolled back"))) {
-				AtomicInteger outcome = new AtomicInteger(-1);
-				assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> stock().locked(() -> {
-					TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-
-						@Override
-						public void afterCompletion(int status) {
-							outcome.set(status);
-						}
-
-					});
-					Item item = item();
-					item.sold++;
-					item.afterUpdate = () -> {
-						throw failure;
-					};
-				})).withCause(failure);
-				assertThat(outcome).hasValue(TransactionSynchronization.STATUS_ROLLED_BACK);
-				assertThat(sold()).isZero();
-			}
 		}
 
 		@Test

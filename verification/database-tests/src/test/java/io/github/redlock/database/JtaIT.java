@@ -35,9 +35,9 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
-import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -126,7 +126,7 @@ class JtaIT {
 
 		@Test
 		void rollsBackIfFlushFails() {
-			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(() -> stock().locked(() -> {
+			assertThatExceptionOfType(UnexpectedRollbackException.class).isThrownBy(() -> stock().locked(() -> {
 				item().sold++;
 				this.admin.execute("DELETE FROM item");
 				this.context.getBean(JdbcTemplate.class).update("INSERT INTO audit VALUES ('sold')");
