@@ -16,8 +16,6 @@ import java.util.function.BooleanSupplier;
 import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.dao.OptimisticLockingFailureException;
-
 /**
  * A row of the {@link FencingTable} that a transaction has locked.
  *
@@ -35,7 +33,7 @@ record LockedRow(Place place, String key, long token, Row state, BooleanSupplier
 		Map<Place, List<LockedRow>> byPlace = new HashMap<>();
 		for (LockedRow row : rows) {
 			if (row.reconnected.getAsBoolean()) {
-				throw endedTooEarly();
+				throw Rejections.endedTooEarly();
 			}
 			if (read) {
 				byPlace.computeIfAbsent(row.place, (_) -> new ArrayList<>()).add(row);
@@ -50,23 +48,12 @@ record LockedRow(Place place, String key, long token, Row state, BooleanSupplier
 		for (LockedRow row : rows) {
 			if (!row.state.equals(current.get(row.key))) {
 				if (rows.size() == 1) {
-					throw endedTooEarly();
+					throw Rejections.endedTooEarly();
 				}
 				// The connection may limit its results, as with Connector/J's maxRows.
 				verify(place, List.of(row));
 			}
 		}
-	}
-
-	private static RuntimeException endedTooEarly() {
-		return new OptimisticLockingFailureException("The transaction that had stored the fencing token"
-				+ " has ended too early, for example after a deadlock, a timeout, a reconnection or an implicit"
-				+ " commit. The remaining work was rolled back. A rollback that bypasses Spring has the same effect:"
-				+ " lock or call fenceTransaction() before you set your own savepoint or, without JPA,"
-				+ " use NESTED propagation. On MySQL and MariaDB, also select the database before the"
-				+ " transaction begins, because a change hides the token. Do not catch a deadlock or a timeout inside"
-				+ " the transaction, and avoid DDL statements, which can commit it implicitly"
-				+ " (see Fencing reference in the reference documentation)");
 	}
 
 	/**

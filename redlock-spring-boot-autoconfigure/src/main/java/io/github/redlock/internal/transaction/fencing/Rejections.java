@@ -1,0 +1,81 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.fencing;
+
+import io.github.redlock.internal.core.options.MessageValues;
+import io.github.redlock.internal.scope.DefaultLockHandle;
+import io.github.redlock.internal.scope.LockClaim;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.OptimisticLockingFailureException;
+
+/** The exceptions with which the fencing table rejects a transaction. */
+public final class Rejections {
+
+	public static final String STALE_SNAPSHOT_FIX = "To avoid this failure, acquire the lock before the transaction begins and"
+			+ " write the protected data only in that transaction. If that data is read only under the lock, you can"
+			+ " instead set READ COMMITTED isolation on the method that begins the transaction. If the locked work may commit"
+			+ " by itself, and the caller writes none of its rows or entities, you can also give that work its own"
+			+ " @Transactional or TransactionTemplate, and call it from a NOT_SUPPORTED method of another bean, which takes"
+			+ " a second connection (see Fencing in the reference documentation)";
+
+	private Rejections() {
+	}
+
+	static RuntimeException staleSnapshot(DefaultLockHandle lock, @Nullable Throwable cause) {
+		return new OptimisticLockingFailureException("The snapshot of this transaction predates the last commit under"
+				+ " the lock on " + lock.resources() + ". " + STALE_SNAPSHOT_FIX + ". A retry can succeed, unless this"
+				+ " transaction made that commit in a REQUIRES_NEW method: each retry would repeat the commit, so let that"
+				+ " method join this transaction, or take this lock with an annotated REQUIRES_NEW method too. "
+				+ LockClaim.NO_DATA_ADVICE, cause);
+	}
+
+	/** See {@link FencingTable#checkAgain}. */
+	static RuntimeException olderThanTable(DefaultLockHandle lock, DataAccessException cause) {
+		String reason = "it was acquired before the lost fencing table was created again, so the token of a later"
+				+ " holder may be gone. If a new lock fails too, check the clocks";
+		lock.lose(reason, null);
+		return new OptimisticLockingFailureException("Cannot fence " + lock.resources() + ": " + reason, cause);
+	}
+
+	static String waitTimedOut(DefaultLockHandle lock) {
+		return "Cannot fence " + lock.resources() + ": the wait for its row of the fencing table timed out."
+				+ " A former holder's transaction may still be open: find out why it hangs, and let the database end"
+				+ " idle transactions. On MySQL and MariaDB, a REQUIRES_NEW transaction can also wait for a gap lock"
+				+ " of its own caller, such as a batch that keeps many locks: use READ COMMITTED for that caller, and"
+				+ " read the protected data only under its lock";
+	}
+
+	static RuntimeException endedTooEarly() {
+		return new OptimisticLockingFailureException("The transaction that had stored the fencing token"
+				+ " has ended too early, for example after a deadlock, a timeout, a reconnection or an implicit"
+				+ " commit. The remaining work was rolled back. A rollback that bypasses Spring has the same effect:"
+				+ " lock or call fenceTransaction() before you set your own savepoint or, without JPA,"
+				+ " use NESTED propagation. On MySQL and MariaDB, also select the database before the"
+				+ " transaction begins, because a change hides the token. Do not catch a deadlock or a timeout inside"
+				+ " the transaction, and avoid DDL statements, which can commit it implicitly"
+				+ " (see Fencing reference in the reference documentation)");
+	}
+
+	static RuntimeException behindHolder(DefaultLockHandle lock, Throwable cause) {
+		return new CannotAcquireLockException("Cannot fence " + lock.resources()
+				+ ": the holder's own transaction is still open on another thread and needs the row of the"
+				+ " fencing table. A worker waits for at most one TTL (" + MessageValues.format(lock.ttl())
+				+ "), because the holder may be waiting for it. Wait for workers outside a transaction", cause);
+	}
+
+	static RuntimeException acquiredWhileSuspended(DefaultLockHandle lock) {
+		return new IllegalStateException("Cannot fence " + lock.resources() + ": the lock was acquired"
+				+ " while this transaction was suspended (REQUIRES_NEW or NOT_SUPPORTED), and was still held when it"
+				+ " resumed. It must still be unlocked. Do not retry, because inner transactions may have committed."
+				+ " Lock and unlock in the same transaction (call unlock() before commit()). Alternatively, acquire the"
+				+ " lock before the transaction begins (call lock() before the outermost getTransaction()) and write"
+				+ " the protected data only in that transaction. " + LockClaim.NO_DATA_ADVICE);
+	}
+
+}

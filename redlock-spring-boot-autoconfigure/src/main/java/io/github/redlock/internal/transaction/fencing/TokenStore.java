@@ -1,0 +1,180 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.transaction.fencing;
+
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.github.redlock.internal.core.event.RedlockObserver.Fencing;
+import io.github.redlock.internal.scope.DefaultLockHandle;
+import io.github.redlock.internal.transaction.fencing.FencingTable.Locked;
+import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.QueryTimeoutException;
+
+/**
+ * Stores the tokens of one transaction: waits for each row, judges what it finds there,
+ * and adds it to the transaction's {@link OwnRows}.
+ */
+final class TokenStore {
+
+	private final @Nullable ManagedDatabase database;
+
+	private final OwnRows rows;
+
+	private final SharedRows shared;
+
+	private final RowWaits waits;
+
+	/** Whether the application has called {@code fenceTransaction()}. */
+	private boolean manual;
+
+	TokenStore(@Nullable ManagedDatabase database, OwnRows rows, SharedRows shared, RowWaits waits) {
+		this.database = database;
+		this.rows = rows;
+		this.shared = shared;
+		this.waits = waits;
+	}
+
+	void fencesManually() {
+		this.manual = true;
+	}
+
+	/** Store a token, and lose its lock if the row shows another holder. */
+	void store(FencingTable table, String key, DefaultLockHandle lock) {
+		store(table, key, lock, Witnesses.find(lock, table, key), null, false);
+	}
+
+	Locked storeIfUnchanged(FencingTable table, String key, DefaultLockHandle lock, Row expected) {
+		return waitForRow(table, key, lock,
+				(timeout) -> table.storeIfUnchanged(key, lock.fencingToken(), expected, timeout));
+	}
+
+	/**
+	 * Store a token, and lose its lock if the row shows a later holder, or a commit that
+	 * the lock's witness lacks.
+	 * @param seen the row in the witness, if any
+	 * @param checked the row, if the check of the snapshot has just locked it
+	 * @param outdated whether the row is outdated in the snapshot
+	 */
+	void store(FencingTable table, String key, DefaultLockHandle lock, @Nullable Row seen, @Nullable Locked checked,
+			boolean outdated) {
+		long token = lock.fencingToken();
+		Locked locked = (checked != null || seen == null) ? checked : storeIfUnchanged(table, key, lock, seen);
+		boolean missedCommit = seen != null && locked != null && Witnesses.isOutdated(seen, locked.before(), token);
+		Row row = (locked != null) ? finishStoring(table, key, lock, locked)
+				: waitForRow(table, key, lock, (timeout) -> table.store(key, token, timeout));
+		Connection connection = table.currentConnection();
+		this.rows.put(new LockedRow(
+				new LockedRow.Place(table, connection, recordsSchema(table) ? table.currentSchema() : null), key, token,
+				row, table.detectReconnection(connection)));
+		if (row.token() > token) {
+			lock.fenced(Fencing.STALE_TOKEN);
+			lock.learnToken(row.token());
+			lose(lock,
+					"the fencing table contains a higher token (" + row.token() + ") than the token of this lock ("
+							+ token + "), so a later holder has taken over. If that is another application with its own"
+							+ " Redis, give each its own redlock.key-prefix");
+			return;
+		}
+		lock.fenced((outdated || missedCommit) ? Fencing.STALE_SNAPSHOT : Fencing.ACCEPTED);
+		if (missedCommit && !outdated) {
+			lose(lock, "an earlier holder has committed after this one had begun to read. That holder has lost its"
+					+ " lock or released it before its commit, or the fencing table was read from a replica that does"
+					+ " not report itself as read-only. To wait for such a holder instead, read only in one read-write"
+					+ " transaction");
+		}
+	}
+
+	/** Once this transaction has the row, it must not let a worker go first. */
+	private static Row finishStoring(FencingTable table, String key, DefaultLockHandle lock, Locked locked) {
+		try {
+			return Objects.requireNonNullElseGet(locked.stored(), () -> table.store(key, lock.fencingToken(), null));
+		}
+		catch (DataAccessException ex) {
+			throw SqlErrors.violatesCheck(SqlErrors.find(ex)) ? Rejections.olderThanTable(lock, ex) : ex;
+		}
+	}
+
+	private static void lose(DefaultLockHandle lock, String reason) {
+		lock.lose(reason, null);
+		if (lock.detectLoss() == null) {
+			// Another thread has released the lock in the meantime, so lose() had no
+			// effect, and the check before the commit would find no loss. Throw an
+			// exception to prevent the commit.
+			throw Rejections.staleSnapshot(lock, null);
+		}
+	}
+
+	/** Run a statement that locks a row, with the limit for that wait. */
+	private <T> T waitForRow(FencingTable table, String key, DefaultLockHandle lock,
+			Function<@Nullable Duration, T> statement) {
+		Duration timeout = this.waits.limit(lock, this.shared.mayBeLockedByOuter(key));
+		boolean behindHolder = this.waits.isBehindHolder(lock);
+		try {
+			return translate(table, () -> statement.apply(timeout));
+		}
+		catch (RuntimeException ex) {
+			boolean stale = ex instanceof DataAccessException error && table.dialect().isSerializationFailure(error);
+			lock.fenced(stale ? Fencing.STALE_SNAPSHOT : Fencing.FAILED);
+			if (stale) {
+				throw Rejections.staleSnapshot(lock, ex);
+			}
+			if (!(ex instanceof DataAccessException error)) {
+				throw ex;
+			}
+			if (SqlErrors.violatesCheck(SqlErrors.find(ex))) {
+				throw Rejections.olderThanTable(lock, error);
+			}
+			if (behindHolder && this.waits.isBehindHolder(lock)) {
+				throw Rejections.behindHolder(lock, ex);
+			}
+			if (table.dialect().isLockTimeout(error)) {
+				// Spring 7.1 throws this type for a lock timeout with Connector/J, and
+				// applications retry it. Use it for MariaDB's driver and PostgreSQL too.
+				throw new CannotAcquireLockException(Rejections.waitTimedOut(lock), ex.getCause());
+			}
+			if (timeout != null && SqlErrors.isTimeout(SqlErrors.find(ex))) {
+				throw new QueryTimeoutException(Rejections.waitTimedOut(lock), ex.getCause());
+			}
+			throw MySqlRemedies.forRowWait(ex);
+		}
+	}
+
+	/** Run statements, and explain it if they find no usable table. */
+	<T> T translate(FencingTable table, Supplier<T> statements) {
+		try {
+			return statements.get();
+		}
+		catch (DataAccessException ex) {
+			if (!SqlErrors.isUnusableTable(SqlErrors.find(ex))) {
+				throw ex;
+			}
+			// For example, a test has dropped the table with flyway.clean().
+			Objects.requireNonNull(this.database).suspectTable();
+			throw FencingObstacle.ofOpenTable(table.sql(), ex).forTransaction();
+		}
+	}
+
+	/**
+	 * Return whether to record a row's schema, so that the check before the commit finds
+	 * the row after the application has selected another one. That takes two queries,
+	 * which the ordinary transaction on MySQL should not pay for. An application that
+	 * fences manually often does so because it selects its tenant inside the transaction.
+	 * A qualified name finds its row from any schema.
+	 */
+	private boolean recordsSchema(FencingTable table) {
+		return !table.sql().qualified
+				&& (table.dialect() == FencingDialect.H2 || (table.dialect() == FencingDialect.MYSQL && this.manual));
+	}
+
+}
