@@ -90,7 +90,7 @@ class FencingCostIT {
 				String name = call.getMethod().getName();
 				String text = (call.getArguments().length > 0 && call.getArguments()[0] instanceof String first) ? first
 						: sql;
-				if (name.matches("execute.*|setSavepoint|rollback|commit|setAutoCommit|getTransactionIsolation")) {
+				if (name.matches("execute.*|.*Savepoint|rollback|commit|setAutoCommit|getTransactionIsolation")) {
 					this.statements.get().add(name + " " + text);
 				}
 				Object result = call.proceed();
@@ -123,8 +123,10 @@ class FencingCostIT {
 				callback,                   3, 1, 2
 				Lock,                       3, 1, 2
 				find and save,              6, 2, 3
-				lock inside a transaction,  3, 1, 5
-				fenceTransaction(),         3, 1, 5
+				lock inside a transaction,  3, 1, 3
+				lock after a load,          3, 1, 3
+				lock after SQL,             3, 1, 8
+				fenceTransaction(),         3, 1, 3
 				""")
 		void singleLock(String form, int h2, int postgresql, int mysql) {
 			assertAdds(select(h2, postgresql, mysql), () -> run(form));
@@ -156,6 +158,14 @@ class FencingCostIT {
 					stock().transaction(() -> entities().merge(found.get(0)));
 				});
 				case "lock inside a transaction" -> stock().transaction(() -> lockedPurchase(0));
+				case "lock after a load" -> stock().transaction(() -> {
+					entities().find(Cart.class, 1);
+					lockedPurchase(0);
+				});
+				case "lock after SQL" -> stock().transaction(() -> {
+					stock().read();
+					lockedPurchase(0);
+				});
 				case "fenceTransaction()" -> withOrWithout((shop, work) -> {
 					try (LockHandle lock = this.redlock.acquire("0")) {
 						stock().transaction(() -> {
@@ -190,7 +200,7 @@ class FencingCostIT {
 
 		@ParameterizedTest(name = "in one transaction: {0}")
 		@CsvSource(textBlock = """
-				true,  203, 102, 207
+				true,  203, 102, 203
 				false, 300, 100, 200
 				""")
 		void batchOf100(boolean together, int h2, int postgresql, int mysql) {
@@ -200,7 +210,7 @@ class FencingCostIT {
 		@Tag("long")
 		@ParameterizedTest(name = "in one transaction: {0}")
 		@CsvSource(textBlock = """
-				true,  2012, 1002, 2016
+				true,  2012, 1002, 2012
 				false, 3000, 1000, 2000
 				""")
 		void batchOf1000(boolean together, int h2, int postgresql, int mysql) {
@@ -209,8 +219,8 @@ class FencingCostIT {
 
 		@ParameterizedTest(name = "{0} new resources")
 		@CsvSource(textBlock = """
-				1,   3,   1,   6
-				100, 203, 102, 206
+				1,   3,   1,   3
+				100, 203, 102, 302
 				""")
 		void newResourcesInsideTransaction(int count, int h2, int postgresql, int mysql) {
 			assertAdds(select(h2, postgresql, mysql), () -> {

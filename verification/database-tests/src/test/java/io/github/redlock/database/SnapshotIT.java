@@ -19,6 +19,7 @@ import io.github.redlock.CurrentLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+import jakarta.persistence.LockModeType;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Nested;
@@ -76,8 +77,25 @@ class SnapshotIT {
 			}));
 		}
 
+		private Runnable lockAfter(Runnable work) {
+			return inTransaction(() -> {
+				work.run();
+				stock().locked(this::seesLaterCommit);
+			});
+		}
+
+		private void write() {
+			stock().write(1);
+		}
+
 		Stream<Named<Runnable>> forms() {
-			return Stream.of(named("lock after a load", afterLoad(() -> stock().locked(this::seesLaterCommit))),
+			return Stream.of(named("lock after a write", lockAfter(this::write)),
+					named("lock after a native row lock",
+							lockAfter(() -> entities().createNativeQuery("SELECT * FROM item FOR UPDATE", Item.class)
+								.getResultList())),
+					named("lock after another lock",
+							() -> stock().locked(() -> this.redlock.run("other", (lock) -> seesLaterCommit()))),
+					named("lock after a load", afterLoad(() -> stock().locked(this::seesLaterCommit))),
 					named("late lock", inTransaction(() -> stock().locked(this::seesLaterCommit))),
 					named("late lock on two resources", inTransaction(
 							() -> this.redlock.run(List.of("item", "other"), WAIT, (lock) -> seesLaterCommit()))),
@@ -162,12 +180,29 @@ class SnapshotIT {
 			assertThat(sold()).isOne();
 		}
 
+		/** The wall filter cannot parse Hibernate's locking query. */
+		@Test
+		void lockAfterRowLockOfEntityTakesNoSnapshot() {
+			lockAfter(() -> entities().find(Item.class, 1L, LockModeType.PESSIMISTIC_WRITE)).run();
+			assertThat(audit()).hasSize(1);
+		}
+
+		/** Behind the wall filter, MySQL cannot be asked whether a table was used. */
+		@Test
+		void lockAfterWriteTakesNoSnapshotForUnusedOlderEntity() {
+			afterLoad(lockAfter(this::write)).run();
+			assertThat(audit()).hasSize(1);
+		}
+
 		/** The manual states this limit, and these two remedies. */
 		@Test
-		void lockAfterWriteTakesSnapshotUnlessItPrecedesTransactionOrReadsCommittedData() {
+		void suspensionTakesSnapshotUnlessLockPrecedesTransactionOrReadsCommittedData() {
 			Runnable work = () -> {
 				stock().write(1);
-				stock().locked(this::seesLaterCommit);
+				stock().locked(() -> {
+					stock().audit("inner");
+					seesLaterCommit();
+				});
 			};
 			assertThatExceptionOfType(AssertionError.class).isThrownBy(() -> stock().transaction(work));
 			stock().locked(work);

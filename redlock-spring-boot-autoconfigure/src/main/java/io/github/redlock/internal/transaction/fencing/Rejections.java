@@ -54,7 +54,7 @@ public final class Rejections {
 	static RuntimeException endedTooEarly() {
 		return new OptimisticLockingFailureException("The transaction that had stored the fencing token"
 				+ " has ended too early, for example after a deadlock, a timeout, a reconnection or an implicit"
-				+ " commit. The remaining work was rolled back. A rollback that bypasses Spring has the same effect:"
+				+ " commit. The remaining work was rolled back. A rollback or a released savepoint that bypasses Spring can have the same effect:"
 				+ " lock or call fenceTransaction() before you set your own savepoint or, without JPA,"
 				+ " use NESTED propagation. On MySQL and MariaDB, also select the database before the"
 				+ " transaction begins, because a change hides the token. Do not catch a deadlock or a timeout inside"

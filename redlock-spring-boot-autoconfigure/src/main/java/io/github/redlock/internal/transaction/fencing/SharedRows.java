@@ -117,6 +117,12 @@ final class SharedRows {
 		LockedRow.verify(this.outerRows.values(), true);
 	}
 
+	/** Treat a row as lent, because work under it has been committed in another way. */
+	void storeAfterRollback(LockedRow row) {
+		location(row.place().table());
+		this.lentRows.put(row.key(), row);
+	}
+
 	void committed(Set<String> keys) {
 		this.lentRows.keySet().removeAll(keys);
 	}

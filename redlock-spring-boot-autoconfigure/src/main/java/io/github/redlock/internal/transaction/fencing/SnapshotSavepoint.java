@@ -17,10 +17,8 @@ import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Discards the snapshot that a query of the library takes on MySQL or MariaDB. Suppose
- * that the application goes on to wait in a {@code SELECT ... FOR UPDATE}, and then
- * counts the bookings of that row. With our snapshot, it would miss the booking for which
- * it has waited.
+ * Discards the snapshot that the comparison of older entities takes on MySQL or MariaDB.
+ * {@link MySqlFence} describes the harm of that snapshot.
  * <p>
  * If the transaction had used no table before this savepoint, the server rolls back
  * InnoDB's whole transaction, including its snapshot and row locks. Otherwise, both stay.

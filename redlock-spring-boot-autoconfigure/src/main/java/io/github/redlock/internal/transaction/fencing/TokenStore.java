@@ -49,9 +49,18 @@ final class TokenStore {
 		this.manual = true;
 	}
 
-	/** Store a token, and lose its lock if the row shows another holder. */
-	void store(FencingTable table, String key, DefaultLockHandle lock) {
-		store(table, key, lock, Witnesses.find(lock, table, key), null, false);
+	/**
+	 * Store a token, and lose its lock if the row shows another holder.
+	 * @param seen the row in the lock's {@linkplain Witnesses witness}, if any
+	 */
+	void store(FencingTable table, String key, DefaultLockHandle lock, @Nullable Row seen) {
+		if (seen != null) {
+			finish(table, key, lock, storeIfUnchanged(table, key, lock, seen), seen, Fencing.ACCEPTED);
+		}
+		else if (add(table, key, lock,
+				waitForRow(table, key, lock, (timeout) -> table.store(key, lock.fencingToken(), timeout)), false)) {
+			lock.fenced(Fencing.ACCEPTED);
+		}
 	}
 
 	Locked storeIfUnchanged(FencingTable table, String key, DefaultLockHandle lock, Row expected) {
@@ -60,19 +69,32 @@ final class TokenStore {
 	}
 
 	/**
-	 * Store a token, and lose its lock if the row shows a later holder, or a commit that
-	 * the lock's witness lacks.
-	 * @param seen the row in the witness, if any
-	 * @param checked the row, if the check of the snapshot has just locked it
-	 * @param outdated whether the row is outdated in the snapshot
+	 * Like {@link #store}, but for a row that {@link #storeIfUnchanged} has locked.
+	 * @param outcome what to report unless the lock is lost
 	 */
-	void store(FencingTable table, String key, DefaultLockHandle lock, @Nullable Row seen, @Nullable Locked checked,
-			boolean outdated) {
+	void finish(FencingTable table, String key, DefaultLockHandle lock, Locked locked, @Nullable Row seen,
+			Fencing outcome) {
+		if (add(table, key, lock, finishStoring(table, key, lock, locked), missedCommit(lock, seen, locked.before()))) {
+			lock.fenced(outcome);
+		}
+	}
+
+	/** Like {@link #finish}, but leave the token and the outcome to the caller. */
+	void keepUnchanged(FencingTable table, String key, DefaultLockHandle lock, Row row, @Nullable Row seen) {
+		add(table, key, lock, row, missedCommit(lock, seen, row));
+	}
+
+	private static boolean missedCommit(DefaultLockHandle lock, @Nullable Row seen, Row current) {
+		return seen != null && Witnesses.isOutdated(seen, current, lock.fencingToken());
+	}
+
+	/**
+	 * Add a locked row. Lose the lock if the row shows a later holder, or a commit that
+	 * the lock's witness lacks.
+	 * @return whether the row shows neither
+	 */
+	private boolean add(FencingTable table, String key, DefaultLockHandle lock, Row row, boolean missedCommit) {
 		long token = lock.fencingToken();
-		Locked locked = (checked != null || seen == null) ? checked : storeIfUnchanged(table, key, lock, seen);
-		boolean missedCommit = seen != null && locked != null && Witnesses.isOutdated(seen, locked.before(), token);
-		Row row = (locked != null) ? finishStoring(table, key, lock, locked)
-				: waitForRow(table, key, lock, (timeout) -> table.store(key, token, timeout));
 		Connection connection = table.currentConnection();
 		this.rows.put(new LockedRow(
 				new LockedRow.Place(table, connection, recordsSchema(table) ? table.currentSchema() : null), key, token,
@@ -84,15 +106,16 @@ final class TokenStore {
 					"the fencing table contains a higher token (" + row.token() + ") than the token of this lock ("
 							+ token + "), so a later holder has taken over. If that is another application with its own"
 							+ " Redis, give each its own redlock.key-prefix");
-			return;
+			return false;
 		}
-		lock.fenced((outdated || missedCommit) ? Fencing.STALE_SNAPSHOT : Fencing.ACCEPTED);
-		if (missedCommit && !outdated) {
+		if (missedCommit) {
+			lock.fenced(Fencing.STALE_SNAPSHOT);
 			lose(lock, "an earlier holder has committed after this one had begun to read. That holder has lost its"
 					+ " lock or released it before its commit, or the fencing table was read from a replica that does"
 					+ " not report itself as read-only. To wait for such a holder instead, read only in one read-write"
 					+ " transaction");
 		}
+		return !missedCommit;
 	}
 
 	/** Once this transaction has the row, it must not let a worker go first. */

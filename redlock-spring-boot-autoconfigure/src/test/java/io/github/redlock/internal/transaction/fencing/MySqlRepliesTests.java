@@ -53,6 +53,7 @@ import static org.mockito.BDDMockito.then;
 import static org.mockito.BDDMockito.willAnswer;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
 
 /**
  * Tests {@link FencingTable} with the update counts and errors of MySQL that H2 does not
@@ -113,7 +114,7 @@ class MySqlRepliesTests {
 		given(rows.getLong(2)).willReturn(lock.fencingToken() + 1);
 		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource)).executeWithoutResult((status) -> {
 			TransactionFence fence = new TransactionFence(
-					new ManagedDatabase(this.dataSource, true, () -> table, () -> null), null);
+					new ManagedDatabase(this.dataSource, true, () -> table, () -> null), null, (_) -> false);
 			LockScope scope = mock(Answers.RETURNS_DEEP_STUBS);
 			given(scope.claim().isFenced()).willReturn(true);
 			given(scope.locks()).willReturn(List.of(lock));
@@ -153,7 +154,7 @@ class MySqlRepliesTests {
 		given(this.statement.executeUpdate()).willThrow(error);
 		assertThat(LogCapture.during(this::open)).singleElement().asString().contains("not checked for triggers");
 		then(this.statement).should().setQueryTimeout(2);
-		then(this.dataSource.getConnection()).should().rollback();
+		then(this.dataSource.getConnection()).should(times(2)).rollback();
 	}
 
 	static Stream<SQLException> skipsBlockedCheckWithWarning() {
@@ -205,7 +206,7 @@ class MySqlRepliesTests {
 		});
 		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource)).executeWithoutResult((status) -> {
 			TransactionFence fence = new TransactionFence(
-					new ManagedDatabase(this.dataSource, true, () -> table, () -> null), null);
+					new ManagedDatabase(this.dataSource, true, () -> table, () -> null), null, (_) -> false);
 			assertThatExceptionOfType(QueryTimeoutException.class).isThrownBy(() -> fence.fenceHandle(lock))
 				.withMessageContaining("former holder");
 			fence.completed();

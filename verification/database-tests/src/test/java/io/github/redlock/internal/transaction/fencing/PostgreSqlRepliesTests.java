@@ -122,7 +122,8 @@ class PostgreSqlRepliesTests {
 			new TransactionTemplate(new DataSourceTransactionManager(this.dataSource))
 				.executeWithoutResult((status) -> {
 					TransactionFence fence = new TransactionFence(
-							new ManagedDatabase(this.dataSource, true, () -> this.table, () -> null), null);
+							new ManagedDatabase(this.dataSource, true, () -> this.table, () -> null), null,
+							(_) -> false);
 					fence.fenceHandle((DefaultLockHandle) lock);
 					work.accept(fence);
 					fence.completed();
