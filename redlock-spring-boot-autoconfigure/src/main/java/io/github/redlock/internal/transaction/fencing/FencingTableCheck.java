@@ -7,6 +7,7 @@ package io.github.redlock.internal.transaction.fencing;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -83,8 +84,9 @@ final class FencingTableCheck {
 			update(this.sql.storeUnlessStale, FencingStatements.storeArguments(this.key, TOKEN, VERSION));
 			// A changed row normally counts as 2. MariaDB's system versioning also counts
 			// the history row that it adds, so a higher count also means a change.
-			if (update(this.sql.storeIfUnchanged, FencingStatements.conditionalArguments(this.key, TOKEN, VERSION, 0,
-					0)) >= FencingStatements.ROW_CHANGED) {
+			int count = update(this.sql.storeIfUnchanged,
+					FencingStatements.conditionalArguments(this.key, TOKEN, VERSION, 0, 0));
+			if (Math.max(count, countOfServer()) >= FencingStatements.ROW_CHANGED) {
 				throw defect("changes rows by itself, which can hide a stale snapshot",
 						" It must have neither a BEFORE UPDATE trigger nor system versioning.");
 			}
@@ -102,6 +104,14 @@ final class FencingTableCheck {
 				.warn("The fencing table {} was not checked for triggers, because another transaction blocks new rows."
 						+ " Verify that resource_key is its primary key, and that it has no BEFORE UPDATE trigger or system versioning",
 						this.sql.table);
+		}
+	}
+
+	/** Connector/J reports 1 instead of 2 with compensateOnDuplicateKeyUpdateCounts. */
+	private int countOfServer() throws SQLException {
+		try (Statement statement = this.connection.createStatement();
+				ResultSet row = statement.executeQuery("SELECT ROW_COUNT()")) {
+			return row.next() ? row.getInt(1) : 0;
 		}
 	}
 

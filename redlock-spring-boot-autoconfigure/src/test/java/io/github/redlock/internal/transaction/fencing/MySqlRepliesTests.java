@@ -141,6 +141,16 @@ class MySqlRepliesTests {
 			.withMessageContaining("changes rows by itself");
 	}
 
+	@Test
+	void rejectsChangedRowThatOnlyServerCounts() throws SQLException {
+		given(this.statement.executeUpdate()).willReturn(1);
+		ResultSet count = this.dataSource.getConnection().createStatement().executeQuery("SELECT ROW_COUNT()");
+		given(count.next()).willReturn(true);
+		given(count.getInt(1)).willReturn(2);
+		assertThatExceptionOfType(RedlockConfigurationException.class).isThrownBy(this::open)
+			.withMessageContaining("changes rows by itself");
+	}
+
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1 })
 	void acceptsPlainTableWithoutWarning(int count) throws SQLException {
