@@ -161,7 +161,8 @@ final class FencingStatements {
 	String selectAndMarkReplica(int keys) {
 		String replica = switch (this.dialect) {
 			case POSTGRESQL -> "pg_is_in_recovery()";
-			case MYSQL -> "@@read_only OR @@innodb_read_only";
+			// MariaDB 12 reports a word, and each word is 0 as a number.
+			case MYSQL -> "CONCAT(@@read_only) NOT IN ('0', 'OFF') OR @@innodb_read_only";
 			case H2 -> "READONLY()";
 		};
 		return select(keys) + " UNION ALL SELECT '', 0, 0 FROM (SELECT " + replica + " AS r) s WHERE r";
