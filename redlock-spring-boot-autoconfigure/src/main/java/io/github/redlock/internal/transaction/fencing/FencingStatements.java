@@ -47,6 +47,8 @@ final class FencingStatements {
 
 	final FencingDialect dialect;
 
+	final IsolationStamp stamp;
+
 	/** The configured name of the table. */
 	final FencingTableName name;
 
@@ -106,22 +108,24 @@ final class FencingStatements {
 	private final String oldKeys;
 
 	FencingStatements(FencingDialect dialect, FencingTableName name) {
-		this(dialect, name, null);
+		this(dialect, name, null, IsolationStamp.NONE);
 	}
 
-	private FencingStatements(FencingDialect dialect, FencingTableName name, @Nullable String schema) {
+	private FencingStatements(FencingDialect dialect, FencingTableName name, @Nullable String schema,
+			IsolationStamp stamp) {
 		String table = name.in((schema != null) ? dialect.quote(schema) : null);
 		this.foundIn = schema;
 		this.dialect = dialect;
+		this.stamp = stamp;
 		this.name = name;
 		this.table = table;
 		this.qualified = table.contains(".");
 		this.selectRowForUpdate = "SELECT token, version FROM " + table + " WHERE resource_key = ? FOR UPDATE";
 		this.upsert = upsert(dialect).formatted(table);
-		this.storeUnlessStale = "INSERT INTO " + table + COLUMNS + " VALUES (?, ?, ?) ON DUPLICATE KEY UPDATE"
-				+ " version = CASE WHEN token > ? THEN token * " + Long.MAX_VALUE + " ELSE ? END,"
-				+ " token = GREATEST(token, ?)";
-		this.storeIfUnchanged = storeIfUnchanged(dialect).formatted(table);
+		this.storeUnlessStale = "INSERT INTO " + table + COLUMNS + " VALUES (?, ?, " + stamp.version()
+				+ ") ON DUPLICATE KEY UPDATE version = CASE WHEN token > ? THEN token * " + Long.MAX_VALUE + " ELSE "
+				+ stamp.version() + " END, token = GREATEST(token, ?)";
+		this.storeIfUnchanged = storeIfUnchanged(dialect).formatted(table, stamp.version(), IsolationStamp.UNIT);
 		this.location = location(dialect, table, this.qualified);
 		this.check = "UPDATE " + table + " SET token = token, version = version WHERE resource_key = ''";
 		this.delete = "DELETE FROM " + table + " WHERE resource_key = ?";
@@ -133,25 +137,27 @@ final class FencingStatements {
 
 	/** Return a query for the key, token and version of some rows, which locks none. */
 	String select(int keys) {
-		return select(this.table, keys);
+		return select(this.table, "", keys);
 	}
 
-	private static String select(String table, int keys) {
-		return "SELECT resource_key, token, version FROM " + table + " WHERE resource_key "
+	private static String select(String table, String moreColumns, int keys) {
+		return "SELECT resource_key, token, version" + moreColumns + " FROM " + table + " WHERE resource_key "
 				+ ((keys == 1) ? "= ?" : "IN (" + parameters(keys) + ")");
 	}
 
 	/**
-	 * Like {@link #select(int)}, but lock the rows. For a list of keys, MySQL may scan a
-	 * small table, and would then lock all its rows and gaps.
+	 * Like {@link #select(int)}, but lock the rows, and add the level for an
+	 * {@link IsolationStamp}. For a list of keys, MySQL may scan a small table, and would
+	 * then lock all its rows and gaps.
 	 * @param schema the schema of the unqualified table, or {@code null} for the current
 	 * one
 	 */
 	String selectForUpdate(@Nullable String schema, int keys) {
 		String table = (schema != null) ? this.name.in(this.dialect.quote(schema)) : this.table;
+		String level = (this.stamp.variable() != null) ? ", " + this.stamp.position() : "";
 		return (this.dialect == FencingDialect.MYSQL && keys > 1)
-				? String.join(" UNION ALL ", Collections.nCopies(keys, "(" + select(table, 1) + " FOR UPDATE)"))
-				: select(table, keys) + " FOR UPDATE";
+				? String.join(" UNION ALL ", Collections.nCopies(keys, "(" + select(table, level, 1) + " FOR UPDATE)"))
+				: select(table, level, keys) + " FOR UPDATE";
 	}
 
 	/**
@@ -195,9 +201,9 @@ final class FencingStatements {
 	 */
 	private static String storeIfUnchanged(FencingDialect dialect) {
 		return (dialect == FencingDialect.MYSQL) ? """
-				INSERT INTO %s (resource_key, token, version) VALUES (?, ?, ?) ON DUPLICATE KEY UPDATE
-				version = CASE WHEN token = ? AND version = ? THEN ? ELSE version END,
-				token = CASE WHEN token = ? AND version IN (?, ?) THEN ? ELSE token END""" : """
+				INSERT INTO %s (resource_key, token, version) VALUES (?, ?, %2$s) ON DUPLICATE KEY UPDATE
+				version = CASE WHEN token = ? AND MOD(version, %3$s) = ? THEN %2$s ELSE version END,
+				token = CASE WHEN token = ? AND MOD(version, %3$s) IN (?, ?) THEN ? ELSE token END""" : """
 				INSERT INTO %s AS f (resource_key, token, version) VALUES (?, ?, 1)
 				ON CONFLICT (resource_key) DO UPDATE SET token = EXCLUDED.token, version = f.version + 1
 				WHERE f.token = ? AND f.version = ? RETURNING token, version""";
@@ -222,7 +228,11 @@ final class FencingStatements {
 
 	/** Return the statements for the unqualified table of the given schema. */
 	FencingStatements in(String schema) {
-		return new FencingStatements(this.dialect, this.name, schema);
+		return new FencingStatements(this.dialect, this.name, schema, this.stamp);
+	}
+
+	FencingStatements with(IsolationStamp stamp) {
+		return new FencingStatements(this.dialect, this.name, this.foundIn, stamp);
 	}
 
 	/** Return the statement that creates the table, on one line. */

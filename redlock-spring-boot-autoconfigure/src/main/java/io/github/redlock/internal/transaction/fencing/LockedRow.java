@@ -16,6 +16,8 @@ import java.util.function.BooleanSupplier;
 import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.jdbc.core.RowCallbackHandler;
+
 /**
  * A row of the {@link FencingTable} that a transaction has locked.
  *
@@ -28,8 +30,9 @@ record LockedRow(Place place, String key, long token, Row state, BooleanSupplier
 	/**
 	 * Fail if the transaction that locked one of the rows has ended.
 	 * @param read whether to read the rows again, which locks those that are unchanged
+	 * @param inspection sees each row that is read
 	 */
-	static void verify(Collection<LockedRow> rows, boolean read) {
+	static void verify(Collection<LockedRow> rows, boolean read, RowCallbackHandler inspection) {
 		Map<Place, List<LockedRow>> byPlace = new HashMap<>();
 		for (LockedRow row : rows) {
 			if (row.reconnected.getAsBoolean()) {
@@ -39,19 +42,19 @@ record LockedRow(Place place, String key, long token, Row state, BooleanSupplier
 				byPlace.computeIfAbsent(row.place, (_) -> new ArrayList<>()).add(row);
 			}
 		}
-		byPlace.forEach(LockedRow::verify);
+		byPlace.forEach((place, placed) -> verify(place, placed, inspection));
 	}
 
-	private static void verify(Place place, List<LockedRow> rows) {
+	private static void verify(Place place, List<LockedRow> rows, RowCallbackHandler inspection) {
 		Map<String, Row> current = place.table.lockAgain(place.connection, place.schema,
-				rows.stream().map(LockedRow::key).toList());
+				rows.stream().map(LockedRow::key).toList(), inspection);
 		for (LockedRow row : rows) {
 			if (!row.state.equals(current.get(row.key))) {
 				if (rows.size() == 1) {
 					throw Rejections.endedTooEarly();
 				}
 				// The connection may limit its results, as with Connector/J's maxRows.
-				verify(place, List.of(row));
+				verify(place, List.of(row), inspection);
 			}
 		}
 	}

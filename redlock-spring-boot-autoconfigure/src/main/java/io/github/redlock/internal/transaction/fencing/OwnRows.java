@@ -46,6 +46,11 @@ final class OwnRows {
 		return this.rows.values();
 	}
 
+	/** Return the table of the rows, of which there must be one. */
+	FencingTable table() {
+		return this.rows.firstEntry().getValue().place().table();
+	}
+
 	Set<String> keys() {
 		return this.rows.keySet();
 	}

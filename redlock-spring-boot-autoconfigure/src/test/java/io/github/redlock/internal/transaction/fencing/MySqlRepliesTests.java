@@ -46,13 +46,17 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
 import static org.mockito.BDDMockito.willAnswer;
+import static org.mockito.BDDMockito.willReturn;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.spy;
 import static org.mockito.Mockito.times;
 
 /**
@@ -122,6 +126,42 @@ class MySqlRepliesTests {
 			assertThat(fence.failure()).isNull();
 			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(fence::verifyRows);
 			fence.completed();
+		});
+	}
+
+	@ParameterizedTest
+	@CsvSource(textBlock = """
+			# the levels when the token is stored and before the commit, where 3 is the default
+			3, 3, false
+			3, 2, true
+			2, 2, false
+			2, 3, false
+			""")
+	void rejectsCommitIfDefaultIsolationIsChangedAfterToken(int stamped, int current, boolean rejected)
+			throws SQLException {
+		ResultSet variable = this.dataSource.getConnection()
+			.createStatement()
+			.executeQuery("SHOW VARIABLES LIKE 'tx_isolation'");
+		given(variable.next()).willReturn(true);
+		given(variable.getString(2)).willReturn("REPEATABLE-READ");
+		DefaultLockHandle lock = (DefaultLockHandle) new FakeCluster(1).client().acquire("a");
+		FencingTable table = spy(open());
+		willReturn(new Row(lock.fencingToken(), 7)).given(table).store(any(), anyLong(), any());
+		ResultSet row = givenRow(lock.fencingToken());
+		given(row.getString(1)).willReturn(FencedLocks.keys(lock).getFirst());
+		given(row.getLong(2)).willReturn(lock.fencingToken());
+		given(row.getLong(3)).willReturn(7 + stamped * IsolationStamp.UNIT);
+		given(row.getInt(4)).willReturn(current);
+		LockScope scope = mock(Answers.RETURNS_DEEP_STUBS);
+		given(scope.claim().isFenced()).willReturn(true);
+		given(scope.locks()).willReturn(List.of(lock));
+		new TransactionTemplate(new DataSourceTransactionManager(this.dataSource)).executeWithoutResult((_) -> {
+			TransactionFence fence = new TransactionFence(
+					new ManagedDatabase(this.dataSource, true, () -> table, () -> null), null, (_) -> false);
+			fence.fenceScopes(List.of(scope), false);
+			Throwable failure = catchThrowable(fence::verifyRows);
+			fence.completed();
+			assertThat(failure).matches((ex) -> rejected ? ex instanceof IllegalStateException : ex == null);
 		});
 	}
 
