@@ -66,9 +66,9 @@ final class Application {
 		this.redlock = beans.getBean(Redlock.class);
 		this.service = beans.getBean(Service.class);
 		this.rival = new Rival(dataSource);
-		this.tables = new Tables(this.jdbc);
 		this.usesMySql = "MySQL"
 			.equals(this.jdbc.execute((Connection each) -> each.getMetaData().getDatabaseProductName()));
+		this.tables = new Tables(this.jdbc, this.usesMySql);
 	}
 
 	static void run(DataSource dataSource, Consumer<Application> work) {

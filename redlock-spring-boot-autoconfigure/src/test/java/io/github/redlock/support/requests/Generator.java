@@ -22,7 +22,7 @@ final class Generator {
 	/** Repeats the topics that have the most words. */
 	private static final List<Topic> TOPICS = List.of(Topic.ACCOUNTS, Topic.ACCOUNTS, Topic.ACCOUNTS, Topic.VALUES,
 			Topic.VALUES, Topic.DEFAULTS, Topic.ITEMS, Topic.ITEMS, Topic.ITEMS, Topic.LINES, Topic.TAGS,
-			Topic.SOFT_DELETES, Topic.CALLBACKS);
+			Topic.SOFT_DELETES, Topic.CALLBACKS, Topic.CONVERTED, Topic.JSON);
 
 	private final Random random;
 

@@ -57,13 +57,14 @@ final class Request {
 		Request request = new Request(application, mode);
 		RuntimeException failure = null;
 		Ticket.LOADS.remove();
+		Shop.WRITES.remove();
 		try {
 			request.run(program, Scope.REQUEST);
 		}
 		catch (RuntimeException ex) {
 			failure = ex;
 		}
-		return new Result(request.reads, application.tables.reset(), failure);
+		return new Result(request.reads, Shop.WRITES.get(), application.tables.reset(), failure);
 	}
 
 	private Work newWork() {
@@ -217,15 +218,19 @@ final class Request {
 	 * What a run has done.
 	 *
 	 * @param reads the values that it has read, in order
+	 * @param writes the inserts and updates that its callbacks have seen, in order
 	 * @param rows the tables that it has changed
 	 * @param failure the exception that has ended it
 	 */
-	record Result(List<String> reads, List<String> rows, @Nullable RuntimeException failure) {
+	record Result(List<String> reads, List<String> writes, List<String> rows, @Nullable RuntimeException failure) {
 
 		List<String> lines() {
 			List<String> lines = new ArrayList<>(this.reads);
 			if (this.failure != null) {
 				lines.add("throws " + this.failure);
+			}
+			if (!this.writes.isEmpty()) {
+				lines.add("callbacks: " + this.writes);
 			}
 			lines.addAll(this.rows);
 			return lines;

@@ -45,6 +45,10 @@ record Scope(boolean transaction, boolean readOnly, boolean inner, boolean loop)
 		if (number == INNER_ACCOUNT && word.topic != Word.Topic.ACCOUNTS) {
 			return false;
 		}
+		// A transaction writes each of these entities that it has read.
+		if (this.inner && (word.topic == Word.Topic.CONVERTED || word.topic == Word.Topic.JSON)) {
+			return false;
+		}
 		return switch (word.kind) {
 			case ROOT, READ, LOCK, RIVAL -> true;
 			case LOOP -> !this.loop && !this.inner;

@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
+import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.Basic;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.CollectionTable;
 import jakarta.persistence.Column;
+import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.Embedded;
@@ -32,6 +34,8 @@ import jakarta.persistence.MappedSuperclass;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OrderBy;
 import jakarta.persistence.PostLoad;
+import jakarta.persistence.PostPersist;
+import jakarta.persistence.PostUpdate;
 import jakarta.persistence.PreUpdate;
 import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
@@ -41,8 +45,10 @@ import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Filter;
 import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.Formula;
+import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.annotations.SQLDelete;
 import org.hibernate.annotations.SQLRestriction;
+import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +56,9 @@ import org.jspecify.annotations.Nullable;
  * enhanced entity does not notice an access to its fields.
  */
 final class Shop {
+
+	/** The side effects of the callbacks that follow a write, in order. */
+	static final ThreadLocal<List<String>> WRITES = ThreadLocal.withInitial(ArrayList::new);
 
 	private Shop() {
 	}
@@ -62,6 +71,16 @@ final class Shop {
 
 		public long id() {
 			return this.id;
+		}
+
+		@PostPersist
+		void recordInsert() {
+			WRITES.get().add("insert " + getClass().getSimpleName() + " " + this.id);
+		}
+
+		@PostUpdate
+		void recordUpdate() {
+			WRITES.get().add("update " + getClass().getSimpleName() + " " + this.id);
 		}
 
 	}
@@ -375,6 +394,88 @@ final class Shop {
 		public String toString() {
 			return this.state + " " + this.history + " with " + this.comments + " comments, after " + LOADS.get()
 					+ " loads";
+		}
+
+	}
+
+	/** Lacks {@code equals}, so Hibernate writes its entity in each flush. */
+	public static class Keywords {
+
+		public List<String> words = new ArrayList<>(List.of("new"));
+
+	}
+
+	public static class KeywordsConverter implements AttributeConverter<Keywords, String> {
+
+		@Override
+		public String convertToDatabaseColumn(Keywords keywords) {
+			return String.join(",", keywords.words);
+		}
+
+		@Override
+		public Keywords convertToEntityAttribute(String column) {
+			Keywords keywords = new Keywords();
+			keywords.words = new ArrayList<>(List.of(column.split(",")));
+			return keywords;
+		}
+
+	}
+
+	/** Counts its updates in a callback. */
+	@Entity(name = "product")
+	public static class Product extends Row {
+
+		int sold;
+
+		int updates;
+
+		@Convert(converter = KeywordsConverter.class)
+		@Column(length = 4000)
+		Keywords keywords = new Keywords();
+
+		@PreUpdate
+		void countUpdate() {
+			this.updates++;
+		}
+
+		public void sell() {
+			this.sold++;
+		}
+
+		public void describe(String word) {
+			this.keywords.words.add(word);
+		}
+
+		@Override
+		public String toString() {
+			return this.sold + " " + this.keywords.words + " after " + this.updates + " updates";
+		}
+
+	}
+
+	/** Counts its updates in its version. */
+	@Entity(name = "offer")
+	public static class Offer extends Row {
+
+		int price;
+
+		@JdbcTypeCode(SqlTypes.JSON)
+		Keywords keywords = new Keywords();
+
+		@Version
+		int version;
+
+		public void raise() {
+			this.price++;
+		}
+
+		public void describe(String word) {
+			this.keywords.words.add(word);
+		}
+
+		@Override
+		public String toString() {
+			return this.price + " " + this.keywords.words + " version " + this.version;
 		}
 
 	}

@@ -5,6 +5,7 @@
 
 package io.github.redlock.support.requests;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,10 @@ final class Tables {
 
 			ticket (id, state, history) VALUES (1, 0, ''), (2, 0, '')
 
+			product (id, sold, updates, keywords) VALUES (1, 0, 0, 'a'), (2, 0, 0, 'b')
+
+			offer (id, price, version, keywords) VALUES (1, 0, 0, JSON '{"words":["a"]}'), (2, 0, 0, JSON '{}')
+
 			note (id, ticket) VALUES (1, 1)
 
 			event (id, requests) VALUES (1, 0)
@@ -54,8 +59,11 @@ final class Tables {
 
 	private final Map<String, List<String>> initial = new HashMap<>();
 
-	Tables(JdbcTemplate jdbc) {
+	private final boolean usesMySql;
+
+	Tables(JdbcTemplate jdbc, boolean usesMySql) {
 		this.jdbc = jdbc;
+		this.usesMySql = usesMySql;
 		for (List<String> group : GROUPS) {
 			restore(group);
 			group.forEach((table) -> this.initial.put(table, read(table)));
@@ -83,12 +91,17 @@ final class Tables {
 		for (int i = tables.size() - 1; i >= 0; i--) {
 			this.jdbc.update("DELETE FROM " + name(tables.get(i)));
 		}
-		tables.forEach((table) -> this.jdbc.update("INSERT INTO " + table));
+		// H2 needs the JSON literal, which MySQL lacks.
+		tables.forEach(
+				(table) -> this.jdbc.update("INSERT INTO " + (this.usesMySql ? table.replace("JSON ", "") : table)));
 	}
 
 	private List<String> read(String table) {
 		List<Map<String, Object>> rows = this.jdbc.queryForList("SELECT * FROM " + name(table));
 		rows.forEach((row) -> row.remove(GENERATED_ID));
+		// H2 returns JSON as bytes.
+		rows.forEach((row) -> row.replaceAll(
+				(_, value) -> (value instanceof byte[] json) ? new String(json, StandardCharsets.UTF_8) : value));
 		return rows.stream().map(Object::toString).sorted().toList();
 	}
 

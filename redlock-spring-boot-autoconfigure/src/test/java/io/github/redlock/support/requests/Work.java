@@ -26,7 +26,9 @@ import io.github.redlock.support.requests.Shop.Invoice;
 import io.github.redlock.support.requests.Shop.Item;
 import io.github.redlock.support.requests.Shop.Line;
 import io.github.redlock.support.requests.Shop.Note;
+import io.github.redlock.support.requests.Shop.Offer;
 import io.github.redlock.support.requests.Shop.Parcel;
+import io.github.redlock.support.requests.Shop.Product;
 import io.github.redlock.support.requests.Shop.Row;
 import io.github.redlock.support.requests.Shop.Scan;
 import io.github.redlock.support.requests.Shop.Tag;
@@ -91,6 +93,10 @@ final class Work {
 			case SHOW_TAGGED -> ids(get(Tag.class, n).carts());
 			case SHOW_INVOICE -> get(Invoice.class, n).toString();
 			case SHOW_TICKET -> get(Ticket.class, n).toString();
+			case SHOW_PRODUCT -> get(Product.class, n).toString();
+			case QUERY_PRODUCTS -> sorted(this.entities.createQuery("FROM product", Product.class).getResultList());
+			case SHOW_OFFER -> get(Offer.class, n).toString();
+			case QUERY_OFFERS -> sorted(this.entities.createQuery("FROM offer", Offer.class).getResultList());
 			case RIVAL_BOOKS -> this.rival.book();
 			case RIVAL_DEBITS -> this.rival.debit(id(Account.class, n));
 			default -> {
@@ -163,6 +169,12 @@ final class Work {
 				note.ticket = n;
 				create(note, n);
 			}
+			case CREATE_PRODUCT -> create(new Product(), n);
+			case SELL -> get(Product.class, n).sell();
+			case DESCRIBE_PRODUCT -> get(Product.class, n).describe("W" + this.sequence.getAsInt());
+			case CREATE_OFFER -> create(new Offer(), n);
+			case RAISE_OFFER -> get(Offer.class, n).raise();
+			case DESCRIBE_OFFER -> get(Offer.class, n).describe("W" + this.sequence.getAsInt());
 			case BOOK_FOR_UPDATE -> {
 				number("SELECT requests FROM event WHERE id = 1 FOR UPDATE");
 				book(number("SELECT COUNT(*) FROM booking"));
