@@ -6,6 +6,7 @@
 package io.github.redlock.internal.transaction.hibernate;
 
 import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -84,6 +85,10 @@ record BasicValue(Type type, Object value, SessionImplementor session) {
 		}
 		if (ObjectUtils.isArray(value)) {
 			return structure(Arrays.asList(ObjectUtils.toObjectArray(value)), depth);
+		}
+		if (value instanceof BigDecimal decimal) {
+			// A JSON column of MySQL returns 1.5 for 1.50.
+			return decimal.stripTrailingZeros();
 		}
 		if (value == null || isSimple(value)) {
 			return value;

@@ -6,6 +6,7 @@
 package io.github.redlock.internal.transaction.hibernate;
 
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.metamodel.mapping.AttributeMapping;
 import org.hibernate.metamodel.mapping.EmbeddableMappingType;
@@ -42,6 +44,9 @@ final class StoredValues {
 	 * 0.04 in a column without a scale.
 	 */
 	private static final int MIN_SCALE = 2;
+
+	/** The digits of a {@code FLOAT} column that MySQL and MariaDB return. */
+	private static final MathContext MYSQL_FLOAT = new MathContext(6, RoundingMode.HALF_EVEN);
 
 	private StoredValues() {
 	}
@@ -78,6 +83,10 @@ final class StoredValues {
 		}
 		if (written instanceof Double before && stored instanceof Double after && Double.isFinite(before - after)) {
 			return isStoredAs(column, BigDecimal.valueOf(before), BigDecimal.valueOf(after), session);
+		}
+		if (written instanceof Float before && stored instanceof Float after && Float.isFinite(before)) {
+			return session.getDialect() instanceof MySQLDialect
+					&& after.equals(new BigDecimal(before).round(MYSQL_FLOAT).floatValue());
 		}
 		if (written instanceof String before && stored instanceof String after) {
 			// A CHAR column adds or drops spaces, and a JSON column reformats its text.
