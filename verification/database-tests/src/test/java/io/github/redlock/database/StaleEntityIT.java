@@ -419,6 +419,22 @@ class StaleEntityIT {
 		}
 
 		@Test
+		void rejectedBulkUpdateSucceedsWithRemedyOfItsMessage() {
+			Consumer<Consumer<Account>> increment = (remedy) -> transaction(() -> {
+				Account account = account(1);
+				otherAdds10();
+				lock(() -> {
+					remedy.accept(account);
+					entities().createQuery("UPDATE account SET balance = balance + 1 WHERE id = 1").executeUpdate();
+				});
+			});
+			assertRejected(() -> increment.accept((_) -> {
+			}), "call EntityManager.detach for the entity before the statement");
+			LogCapture.during(() -> increment.accept(entities()::detach));
+			assertThat(balance()).isEqualTo(21);
+		}
+
+		@Test
 		void eachTransactionOfLockRejectsQueryOfChangedEntity() {
 			assertRejected(inRequest(() -> {
 				Lock lock = this.redlock.getLock("item");

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -95,7 +96,7 @@ final class OlderEntities {
 		BatchFetchQueue queue = this.session.getPersistenceContextInternal().getBatchFetchQueue();
 		this.entities.keySet().forEach((entry) -> queue.removeSubselect(entry.getEntityKey()));
 		try {
-			failUnlessDeleted(compare(Purpose.UPDATE), (_) -> true);
+			failUnlessDeleted(compare(Purpose.UPDATE), (_) -> true, Conflicts::outdated);
 			if (this.matched.stream().anyMatch(EntityComparison::hasUpdates)) {
 				copyValues();
 			}
@@ -149,13 +150,14 @@ final class OlderEntities {
 	 * it is used.
 	 */
 	void checkOnly(Predicate<EntityEntry> filter) {
-		failUnlessDeleted(compare(Purpose.READ), filter);
+		failUnlessDeleted(compare(Purpose.READ), filter, Conflicts::outdatedBeforeStatement);
 	}
 
-	private static void failUnlessDeleted(Map<EntityEntry, String> differences, Predicate<EntityEntry> filter) {
+	private static void failUnlessDeleted(Map<EntityEntry, String> differences, Predicate<EntityEntry> filter,
+			BiFunction<EntityEntry, String, RuntimeException> failure) {
 		differences.forEach((entry, difference) -> {
 			if (!difference.equals(EntityComparison.DELETED) && filter.test(entry)) {
-				throw Conflicts.outdated(entry, difference);
+				throw failure.apply(entry, difference);
 			}
 		});
 	}
