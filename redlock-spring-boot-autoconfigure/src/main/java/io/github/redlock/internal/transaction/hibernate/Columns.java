@@ -9,14 +9,16 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.OneToOneType;
 
 /**
- * Finds the columns that are mapped twice. A foreign key is often both an association and
- * a number. Only one of them is written, and Hibernate does not update the other.
+ * Finds the columns that Hibernate writes. Some are mapped twice: a foreign key is often
+ * both an association and a number. Only one of them is written, and Hibernate does not
+ * update the other.
  */
 final class Columns {
 
@@ -46,6 +48,17 @@ final class Columns {
 	static boolean isUpdated(EntityPersister entity, int attribute) {
 		return entity.getPropertyUpdateability()[attribute] && isDeclared(entity, attribute)
 				&& !(entity.getPropertyTypes()[attribute] instanceof OneToOneType);
+	}
+
+	/**
+	 * Return whether the update of some dirty attributes writes the given one. Hibernate
+	 * writes all columns of their tables, unless the entity has {@code @DynamicUpdate}.
+	 */
+	static boolean isUpdatedWith(EntityPersister entity, int attribute, int[] dirty) {
+		String table = entity.getAttributeMapping(attribute).getContainingTableExpression();
+		return isUpdated(entity, attribute) && IntStream.of(dirty)
+			.anyMatch((i) -> entity.isDynamicUpdate() ? i == attribute
+					: table.equals(entity.getAttributeMapping(i).getContainingTableExpression()));
 	}
 
 	/** Hibernate adds an attribute of its own for the key of a parent's collection. */
