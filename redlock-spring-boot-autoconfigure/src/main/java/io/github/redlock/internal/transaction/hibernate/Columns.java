@@ -5,6 +5,8 @@
 
 package io.github.redlock.internal.transaction.hibernate;
 
+import java.sql.Blob;
+import java.sql.Clob;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
@@ -13,7 +15,9 @@ import java.util.stream.IntStream;
 
 import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
 import org.hibernate.type.OneToOneType;
+import org.hibernate.type.Type;
 
 /**
  * Finds the columns that Hibernate writes. Some are mapped twice: a foreign key is often
@@ -59,6 +63,18 @@ final class Columns {
 		return isUpdated(entity, attribute) && IntStream.of(dirty)
 			.anyMatch((i) -> entity.isDynamicUpdate() ? i == attribute
 					: table.equals(entity.getAttributeMapping(i).getContainingTableExpression()));
+	}
+
+	/** Return whether the update of some dirty attributes writes a large object. */
+	static boolean updatesLargeObject(EntityPersister entity, int[] dirty) {
+		Type[] types = entity.getPropertyTypes();
+		for (int i = 0; i < types.length; i++) {
+			if (types[i] instanceof BasicType<?> basic && (Blob.class.isAssignableFrom(basic.getJavaType())
+					|| Clob.class.isAssignableFrom(basic.getJavaType())) && isUpdatedWith(entity, i, dirty)) {
+				return true;
+			}
+		}
+		return false;
 	}
 
 	/** Hibernate adds an attribute of its own for the key of a parent's collection. */
