@@ -435,6 +435,18 @@ class StaleEntityIT {
 		}
 
 		@Test
+		void writesOlderEntityAfterProxyOfAnotherSessionWasDetached() {
+			Account proxy = entities().getReference(Account.class, 2L);
+			LogCapture.during(inTransaction(() -> {
+				Account account = account(1);
+				account(2);
+				entities().detach(proxy);
+				lock(() -> account.balance++);
+			}));
+			assertThat(balance()).isOne();
+		}
+
+		@Test
 		void eachTransactionOfLockRejectsQueryOfChangedEntity() {
 			assertRejected(inRequest(() -> {
 				Lock lock = this.redlock.getLock("item");
