@@ -18,6 +18,7 @@ import javax.sql.DataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.github.redlock.Redlock;
 import io.github.redlock.support.DatabaseServer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,6 +41,8 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import static io.github.redlock.database.DefaultApplications.OPT_OUT;
@@ -390,6 +393,96 @@ class FencingTableCreationIT {
 			migrations.execute(message.replaceAll(".*(CREATE TABLE IF NOT EXISTS [^;]*);.*", "$1"));
 			migrations.execute("GRANT ALL ON ALL TABLES IN SCHEMA public TO " + this.name);
 			assertFenced(shop(user), this.database, TABLE);
+		}
+
+		/**
+		 * Connect as the owner of a table, after running statements in which
+		 * {@code $user} is that owner, {@code $role} is a role whose name needs quotes,
+		 * and {@code $other} is another role.
+		 */
+		private DataSource ownerAfter(String statements) {
+			DataSource user = userWith("ALL", "SCHEMA public");
+			new JdbcTemplate(user).execute("CREATE TABLE seat (id INT)");
+			this.admin.execute(withNames("CREATE ROLE $role; CREATE ROLE $other; " + statements));
+			return user;
+		}
+
+		private String withNames(String sql) {
+			return sql.replace("$user", this.name)
+				.replace("$role", "\"" + this.name + "-tenant\"")
+				.replace("$other", this.name + "_other");
+		}
+
+		/** Return an application that assumes a role when each transaction begins. */
+		private ApplicationContextRunner shopAssumingRole(DataSource dataSource) {
+			JdbcTransactionManager manager = new JdbcTransactionManager(dataSource);
+			manager.addListener(new TransactionExecutionListener() {
+
+				@Override
+				public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+					new JdbcTemplate(dataSource).execute(withNames("SET LOCAL ROLE $role"));
+				}
+
+			});
+			return library().withBean(JdbcTransactionManager.class, () -> manager).withBean(WiringIT.Shop.class);
+		}
+
+		@ParameterizedTest
+		@ValueSource(strings = { "GRANT ALL ON seat TO $role; GRANT $role TO $user",
+				"GRANT UPDATE ON seat TO $other; GRANT $other TO $role; GRANT $role TO $user",
+				"GRANT ALL ON seat TO $role; GRANT $role TO $user;"
+						+ " ALTER DEFAULT PRIVILEGES FOR ROLE $user GRANT SELECT, INSERT ON TABLES TO $role",
+				"GRANT ALL ON seat TO $role; GRANT $role TO $user;"
+						+ " ALTER DEFAULT PRIVILEGES FOR ROLE $other GRANT ALL ON TABLES TO $role",
+				"GRANT ALL ON seat TO $role; GRANT $role TO $user; CREATE SCHEMA archive;"
+						+ " ALTER DEFAULT PRIVILEGES FOR ROLE $user IN SCHEMA archive GRANT ALL ON TABLES TO $role",
+				"GRANT ALL ON seat TO $role; ALTER ROLE $user SUPERUSER",
+				"GRANT ALL ON seat TO $role; GRANT $role TO $user, $other; ALTER ROLE $user SUPERUSER" })
+		void doesNotCreateTableThatAssumedRoleCouldNotWrite(String grants) {
+			DataSource user = ownerAfter(grants);
+			String message = startupFailure(shopAssumingRole(user));
+			assertThat(message).contains("SET ROLE", "Add this table to your migrations");
+			assertThat(this.admin.queryForObject("SELECT to_regclass(?)", String.class, TABLE)).isNull();
+			new JdbcTemplate(user).batchUpdate(message.replaceAll(".*(CREATE TABLE IF NOT EXISTS [^;]*);.*", "$1"),
+					message.replaceAll(".*(GRANT [^;]*);.*", "$1"));
+			assertFenced(shopAssumingRole(user), this.database, TABLE);
+		}
+
+		@ParameterizedTest
+		@ValueSource(strings = { "GRANT ALL ON TABLES TO $role",
+				"IN SCHEMA public GRANT SELECT, INSERT, UPDATE ON TABLES TO $role", "GRANT ALL ON TABLES TO PUBLIC",
+				"GRANT ALL ON TABLES TO $other; GRANT $other TO $role" })
+		void createsTableThatAssumedRoleCanWriteByDefault(String privileges) {
+			DataSource user = ownerAfter("GRANT ALL ON seat TO $role; GRANT $role TO $user;"
+					+ " ALTER DEFAULT PRIVILEGES FOR ROLE $user " + privileges);
+			assertFenced(shopAssumingRole(user), this.database, TABLE);
+		}
+
+		@ParameterizedTest
+		@ValueSource(strings = { "GRANT SELECT ON seat TO $role; GRANT $role TO $user", "GRANT ALL ON seat TO $role",
+				"GRANT ALL ON seat TO PUBLIC; GRANT $role TO $user",
+				"CREATE SCHEMA archive CREATE TABLE seat (id INT); GRANT ALL ON archive.seat TO $role; GRANT $role TO $user",
+				"GRANT SELECT ON seat TO $role; ALTER ROLE $user SUPERUSER",
+				"GRANT ALL ON seat TO $role; ALTER ROLE $role LOGIN; ALTER ROLE $user SUPERUSER",
+				"GRANT ALL ON seat TO $role; GRANT $role TO $other; ALTER ROLE $user SUPERUSER" })
+		void createsTableBesideThoseOfReadersAndOtherClients(String grants) {
+			assertFenced(shop(ownerAfter(grants)), this.database, TABLE);
+		}
+
+		/**
+		 * Since PostgreSQL 16, the creator of a role is a member who cannot assume it.
+		 */
+		@Test
+		void createsTableBesideThoseOfRoleThatUserHasOnlyCreated() {
+			DataSource user = ownerAfter("ALTER ROLE $user CREATEROLE");
+			new JdbcTemplate(user).execute(withNames("CREATE USER $user_import; GRANT ALL ON seat TO $user_import"));
+			assertFenced(shop(user), this.database, TABLE);
+		}
+
+		@Test
+		void createsTableOnRequestIfUserNeverAssumesItsRole() {
+			assertFenced(shop(ownerAfter("GRANT ALL ON seat TO $role; GRANT $role TO $user"))
+				.withPropertyValues("redlock.fencing.jdbc.initialize-schema=always"), this.database, TABLE);
 		}
 
 		@Test

@@ -27,6 +27,9 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
  * <li>If the entities are in another schema, this one can belong to someone else.</li>
  * <li>If it got another owner than its neighbors on PostgreSQL, their owner's
  * {@code pg_dump} and {@code GRANT ON ALL TABLES} would fail.</li>
+ * <li>If its neighbors are granted to a role that transactions assume with
+ * {@code SET LOCAL ROLE}, the table would pass the checks at startup, but those
+ * transactions could not write it.</li>
  * <li>If a publication of PostgreSQL included it, each subscriber that lacks the table
  * would stop at its first row.</li>
  * </ul>
@@ -118,13 +121,27 @@ public final class MissingTable {
 					"is missing, and is not created because a publication would include it",
 					" Create it on each subscriber first, because a subscriber stops at a table that it lacks.", null);
 		}
-		List<String> owners = isPostgreSql() ? otherOwners() : List.of();
-		return owners.isEmpty() ? null
-				: FencingObstacle.needsTable(Kind.PERMANENT, this.sql,
-						"is missing, and is not created because other tables of its schema belong to "
-								+ MessageValues.format(owners)
-								+ ", whose backups and grants would fail on a table of this user",
-						" Run that migration as the owner of those tables.", null);
+		return (isPostgreSql() && this.schema != null) ? wrongPrivileges(this.schema) : null;
+	}
+
+	private @Nullable FencingObstacle wrongPrivileges(String schema) {
+		List<String> owners = otherOwners();
+		if (!owners.isEmpty()) {
+			return FencingObstacle.needsTable(Kind.PERMANENT, this.sql,
+					"is missing, and is not created because other tables of its schema belong to "
+							+ MessageValues.format(owners)
+							+ ", whose backups and grants would fail on a table of this user",
+					" Run that migration as the owner of those tables.", null);
+		}
+		List<String> roles = AssumedRoles.withoutAccessToNewTable(this.jdbc, schema, this.majorVersion);
+		return roles.isEmpty() ? null : FencingObstacle.needsTable(Kind.PERMANENT, this.sql,
+				"is missing, and is not created because other tables of its schema are granted to "
+						+ MessageValues.format(roles)
+						+ ", which transactions can assume with SET ROLE, and which could not write a new table",
+				" In that migration, also run: " + TablePrivileges.grant(this.sql.table, String.join(", ", roles))
+						+ " If no locked transaction assumes such a role, you can set"
+						+ " redlock.fencing.jdbc.initialize-schema=always instead.",
+				null);
 	}
 
 	/**

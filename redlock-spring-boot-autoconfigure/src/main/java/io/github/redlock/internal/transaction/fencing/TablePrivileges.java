@@ -40,7 +40,7 @@ final class TablePrivileges {
 		}
 	}
 
-	private static String grant(String table, String user) {
+	static String grant(String table, String user) {
 		return "GRANT SELECT, INSERT, UPDATE, DELETE ON " + MessageValues.format(table) + " TO "
 				+ MessageValues.format(user) + ";";
 	}
