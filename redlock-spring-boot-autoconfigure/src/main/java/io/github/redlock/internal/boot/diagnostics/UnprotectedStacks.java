@@ -37,8 +37,8 @@ public final class UnprotectedStacks {
 			.filter((name) -> usesDsTransactional(AutoProxyUtils.determineTargetClass(beanFactory, name)))
 			.toList();
 		if (!beans.isEmpty()) {
-			logger.warn("The beans {} use @DSTransactional, which is not a Spring-managed transaction. A lock that is"
-					+ " acquired inside it is released before the commit, so updates can be lost, and it is never fenced."
+			logger.warn("The beans {} use @DSTransactional, which is not a Spring-managed transaction. It is neither"
+					+ " fenced nor rolled back if a lock is lost, and a lock that is acquired inside it is rejected."
 					+ " Acquire the lock before the transaction begins. This warning then remains. To fence a transaction"
 					+ " that uses only one data source, also replace @DSTransactional with @Transactional and @DS",
 					beans);
