@@ -76,6 +76,9 @@ final class TransactionManagers {
 	/** The listeners of the managers that were found during the startup, or awaited. */
 	private final Set<TransactionListener> known = ConcurrentHashMap.newKeySet();
 
+	/** Those of the known listeners whose managers are beans, by the bean's name. */
+	private final Map<String, TransactionListener> named = new ConcurrentHashMap<>();
+
 	private volatile boolean started;
 
 	/**
@@ -95,6 +98,7 @@ final class TransactionManagers {
 			@Override
 			public Object postProcessAfterInitialization(Object bean, String beanName) {
 				findIn(bean, beanName);
+				RepositoryQueries.advise(bean, beanName, beanFactory, TransactionManagers.this.named);
 				return bean;
 			}
 
@@ -179,8 +183,9 @@ final class TransactionManagers {
 		String name = withoutScope(beanName);
 		Found found = listen(bean, "the transaction manager '" + name + "'");
 		remember(this.beans, name, found);
-		if (found != null && this.awaited.contains(String.valueOf(beanName))) {
+		if (found != null && (!this.started || this.awaited.contains(String.valueOf(beanName)))) {
 			this.known.add(found.listener);
+			this.named.put(String.valueOf(beanName), found.listener);
 		}
 		this.awaited.remove(String.valueOf(beanName));
 		return found;

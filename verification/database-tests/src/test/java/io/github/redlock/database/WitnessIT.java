@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 import io.github.redlock.LockHandle;
@@ -27,8 +28,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.annotation.ComponentScan.Filter;
+import org.springframework.context.annotation.FilterType;
 import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.data.jpa.repository.JpaRepository;
+import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
+import org.springframework.transaction.TransactionDefinition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -40,7 +48,41 @@ import static org.junit.jupiter.api.Named.named;
  */
 class WitnessIT {
 
+	interface SoldItems extends JpaRepository<AbstractItemContract.Item, Long> {
+
+		AbstractItemContract.Item findByIdEquals(long id);
+
+	}
+
+	@EnableJpaRepositories(considerNestedRepositories = true,
+			includeFilters = @Filter(type = FilterType.ASSIGNABLE_TYPE, classes = SoldItems.class))
+	static class Repositories {
+
+	}
+
 	abstract static class Contract extends AbstractItemContract {
+
+		@Override
+		SpringApplicationBuilder application() {
+			return super.application().sources(Repositories.class);
+		}
+
+		SoldItems items() {
+			return this.context.getBean(SoldItems.class);
+		}
+
+		private void queryAndSave(Runnable between) {
+			stock().lockedWithoutTransaction(() -> {
+				Item item = items().findByIdEquals(1);
+				between.run();
+				item.sold++;
+				items().save(item);
+			});
+		}
+
+		void withPropagation(int propagation, Runnable work) {
+			transaction((template) -> template.setPropagationBehavior(propagation), work);
+		}
 
 		/**
 		 * Run a request whose lock has a former holder.
@@ -84,6 +126,8 @@ class WitnessIT {
 		Stream<Named<Consumer<Runnable>>> forms() {
 			return Stream.of(named("find and save", this::findAndSave),
 					named("find and save in a view", (between) -> inView(() -> findAndSave(between))),
+					named("derived query and save", this::queryAndSave),
+					named("derived query and save in a view", (between) -> inView(() -> queryAndSave(between))),
 					named("entity from before the lock", this::sellFromOlderEntity));
 		}
 
@@ -158,6 +202,57 @@ class WitnessIT {
 		}
 
 		@Test
+		void derivedQueryWorksWithoutTable() {
+			this.admin.execute("ALTER TABLE redlock_fence RENAME TO hidden");
+			try {
+				stock().lockedWithoutTransaction(() -> assertThat(items().findByIdEquals(1).sold).isZero());
+			}
+			finally {
+				this.admin.execute("ALTER TABLE hidden RENAME TO redlock_fence");
+			}
+		}
+
+		@ParameterizedTest
+		@ValueSource(
+				ints = { TransactionDefinition.PROPAGATION_SUPPORTS, TransactionDefinition.PROPAGATION_NOT_SUPPORTED })
+		void protectsDerivedQueryInScopeWithoutTransaction(int propagation) {
+			assertRejected((sale) -> stock().lockedWithoutTransaction(() -> {
+				withPropagation(propagation, () -> {
+					assertThat(stock().read()).isZero();
+					assertThat(items().findByIdEquals(1).sold).isZero();
+				});
+				sale.run();
+				stock().transaction(stock()::sell);
+			}));
+		}
+
+		@Test
+		void derivedQueryDoesNotCommitPendingWriteOfScopeWithoutTransaction() {
+			Runnable work = () -> withPropagation(TransactionDefinition.PROPAGATION_SUPPORTS, () -> {
+				jdbc().update("INSERT INTO audit VALUES ('pending')");
+				assertThat(items().findByIdEquals(1).sold).isZero();
+				assertThat(audit()).isEmpty();
+			});
+			with(application().properties("spring.datasource.hikari.auto-commit=false"), () -> {
+				work.run();
+				stock().lockedWithoutTransaction(work);
+			});
+		}
+
+		@Test
+		void protectsDerivedQueryOfRequestThatHasLastConnection() {
+			with(application().properties("spring.datasource.hikari.maximum-pool-size=2"),
+					() -> assertRejected((sale) -> inView(() -> {
+						entities().createNativeQuery("SELECT 1").getResultList();
+						stock().lockedWithoutTransaction(() -> {
+							jdbc().execute((Connection _) -> items().findByIdEquals(1));
+							sale.run();
+							stock().transaction(stock()::sell);
+						});
+					})));
+		}
+
+		@Test
 		void takesWitnessOnConnectionThatRequestAlreadyHas() {
 			with(application().properties("spring.datasource.hikari.maximum-pool-size=2"),
 					() -> assertRejected((sale) -> inView(() -> {
@@ -182,7 +277,7 @@ class WitnessIT {
 			Stream.of(behindWall(), application().properties("spring.datasource.hikari.auto-commit=false"))
 				.forEach((application) -> with(application,
 						() -> forms().forEach((form) -> assertRejected(form.getPayload()))));
-			assertThat(sold()).isEqualTo(6);
+			assertThat(sold()).isEqualTo(10);
 		}
 
 	}
@@ -230,6 +325,19 @@ class WitnessIT {
 					assertThat(items.map((item) -> this.redlock.using("item", (lock) -> item.id))).hasSize(4);
 				}
 			}));
+		}
+
+		@Test
+		void derivedQueryLeavesCursorOfScopeWithoutTransactionOpen() {
+			this.admin.execute("INSERT INTO item VALUES (2, 0), (3, 0), (4, 0)");
+			Consumer<LongFunction<Item>> export = (query) -> withPropagation(TransactionDefinition.PROPAGATION_SUPPORTS,
+					() -> assertThat(jdbc().query("SELECT id FROM item", (row, _) -> query.apply(row.getLong(1))))
+						.hasSize(4));
+			with(application().properties("spring.datasource.hikari.auto-commit=false",
+					"spring.jdbc.template.fetch-size=1"), () -> {
+						export.accept(items()::findByIdEquals);
+						export.accept((id) -> this.redlock.using("item", (_) -> items().findByIdEquals(id)));
+					});
 		}
 
 		@Test

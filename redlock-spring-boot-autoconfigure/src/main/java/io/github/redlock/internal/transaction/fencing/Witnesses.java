@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.dao.DataAccessException;
-
 /**
  * Protects what a holder reads before its first fenced transaction. Suppose that A has
  * lost its key, and that B acquires the lock and reads. B has stored no token yet, so A's
@@ -66,22 +64,30 @@ public final class Witnesses {
 	 * for a second one
 	 */
 	public static void take(FencingTable table, List<LockScope> scopes, @Nullable Connection held) {
-		// Another route can lead to another table, whose rows would always differ.
-		List<DefaultLockHandle> locks = !table.direct ? List.of()
-				: FencedLocks.of(scopes).stream().filter((lock) -> of(lock, table) == null).toList();
+		List<DefaultLockHandle> locks = locksWithout(table, scopes);
 		if (!locks.isEmpty()) {
-			Witness witness = read(table, FencedLocks.keys(locks), held);
-			locks.forEach((lock) -> lock.witnesses().putIfAbsent(table, witness));
+			store(table, locks, read(table, FencedLocks.keys(locks), held));
 		}
 	}
 
-	private static Witness read(FencingTable table, List<String> keys, @Nullable Connection held) {
+	/** Return the locks of some scopes that still need a witness. */
+	static List<DefaultLockHandle> locksWithout(FencingTable table, List<LockScope> scopes) {
+		// Another route can lead to another table, whose rows would always differ.
+		return !table.direct ? List.of()
+				: FencedLocks.of(scopes).stream().filter((lock) -> of(lock, table) == null).toList();
+	}
+
+	static void store(FencingTable table, List<DefaultLockHandle> locks, Witness witness) {
+		locks.forEach((lock) -> lock.witnesses().putIfAbsent(table, witness));
+	}
+
+	static Witness read(FencingTable table, List<String> keys, @Nullable Connection held) {
 		try (Connection borrowed = (held == null) ? table.dataSource().getConnection() : null) {
 			Map<String, Row> rows = table.readCommitted(Objects.requireNonNull((held != null) ? held : borrowed), keys,
 					TIMEOUT);
 			return (rows != null) ? new Witness(rows, Sequence.next()) : UNAVAILABLE;
 		}
-		catch (SQLException | DataAccessException ex) {
+		catch (SQLException | RuntimeException ex) {
 			logger.debug("Failed to read the fencing table before a locked read", ex);
 			return UNAVAILABLE;
 		}
@@ -121,7 +127,7 @@ public final class Witnesses {
 	 *
 	 * @param since the sequence number directly after they were read
 	 */
-	private record Witness(Map<String, Row> rows, long since) {
+	record Witness(Map<String, Row> rows, long since) {
 	}
 
 }
