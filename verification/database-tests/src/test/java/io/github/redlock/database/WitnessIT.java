@@ -97,7 +97,10 @@ class WitnessIT {
 					former.fenceTransaction();
 					stock().sell();
 				})).join();
-				return catchThrowable(() -> request.accept(sale));
+				Throwable failure = catchThrowable(() -> request.accept(sale));
+				// Closing the client would wait for a lock that is still held.
+				assertThat(former.release()).isFalse();
+				return failure;
 			}
 		}
 
