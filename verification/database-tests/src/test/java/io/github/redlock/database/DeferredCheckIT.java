@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.github.redlock.LockHandle;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.junit.jupiter.api.BeforeEach;
@@ -134,6 +135,24 @@ class DeferredCheckIT {
 				stock().sell();
 			}));
 			assertThat(sold()).isOne();
+		}
+
+		@Test
+		void storesTokenInTenantThatTransactionHasLeft() {
+			this.admin.batchUpdate("CREATE DATABASE tenant", "CREATE TABLE tenant.redlock_fence LIKE redlock_fence",
+					"INSERT INTO tenant.redlock_fence SELECT * FROM redlock_fence");
+			String home = this.admin.queryForObject("SELECT DATABASE()", String.class);
+			with(application().properties("redlock.fencing.jdbc.routed-before-transaction=true"), () -> {
+				try (LockHandle lock = this.redlock.acquire("item")) {
+					stock().transaction(() -> {
+						jdbc().execute("USE tenant");
+						lock.fenceTransaction();
+						jdbc().execute("USE " + home);
+					});
+					assertThat(this.admin.queryForObject("SELECT token FROM tenant.redlock_fence", Long.class))
+						.isEqualTo(lock.fencingToken());
+				}
+			});
 		}
 
 		@Test

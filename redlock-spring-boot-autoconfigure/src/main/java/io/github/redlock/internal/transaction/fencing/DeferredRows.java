@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.stream.Collectors;
 
 import io.github.redlock.internal.core.event.RedlockObserver.Fencing;
 import io.github.redlock.internal.scope.DefaultLockHandle;
@@ -53,12 +54,18 @@ final class DeferredRows {
 		this.afterSavepoint = true;
 	}
 
-	void add(FencingTable table, String key, DefaultLockHandle lock, Row state) {
+	/** Defer one of the {@link OwnRows}. */
+	void add(String key, DefaultLockHandle lock) {
+		LockedRow row = row(key);
 		this.keys.add(key);
-		this.unchecked.put(key, new Unchecked(table, lock, state));
+		this.unchecked.put(key, new Unchecked(row, lock));
 		if (this.mark == null) {
-			this.mark = TransactionMark.set(table, lock, this.afterSavepoint);
+			this.mark = TransactionMark.set(row.place(), lock, this.afterSavepoint);
 		}
+	}
+
+	private LockedRow row(String key) {
+		return Objects.requireNonNull(this.rows.get(key));
 	}
 
 	/** Drop the check of an undone row, because it is about to be locked again. */
@@ -81,18 +88,23 @@ final class DeferredRows {
 
 	/** Fail if the snapshot has another state of a row than the locking statement saw. */
 	void check() {
-		if (hasUnchecked()) {
-			FencingTable table = this.unchecked.values().iterator().next().table;
-			Map<String, Row> snapshot = table.readInSnapshot(this.unchecked.keySet());
-			this.unchecked.forEach((key, row) -> {
-				if (!row.state.equals(snapshot.get(key))) {
-					row.lock.fenced(Fencing.STALE_SNAPSHOT);
-					throw Rejections.staleSnapshot(row.lock, null);
-				}
-			});
-			this.unchecked.values().forEach((row) -> row.lock.fenced(Fencing.ACCEPTED));
-			this.unchecked.clear();
+		if (!hasUnchecked()) {
+			return;
 		}
+		Map<String, Row> snapshot = new HashMap<>();
+		this.unchecked.values()
+			.stream()
+			.map(Unchecked::row)
+			.collect(Collectors.groupingBy(LockedRow::place, Collectors.mapping(LockedRow::key, Collectors.toList())))
+			.forEach((place, keys) -> snapshot.putAll(place.reach().readInSnapshot(keys)));
+		this.unchecked.forEach((key, each) -> {
+			if (!each.row.state().equals(snapshot.get(key))) {
+				each.lock.fenced(Fencing.STALE_SNAPSHOT);
+				throw Rejections.staleSnapshot(each.lock, null);
+			}
+		});
+		this.unchecked.values().forEach((each) -> each.lock.fenced(Fencing.ACCEPTED));
+		this.unchecked.clear();
 	}
 
 	/** Check the rows and store their tokens, directly before a commit. */
@@ -102,9 +114,12 @@ final class DeferredRows {
 		}
 		check();
 		for (String key : this.keys) {
-			LockedRow row = Objects.requireNonNull(this.rows.get(key));
+			LockedRow row = row(key);
 			// After an unnoticed commit, another holder can have changed the row.
-			Row stored = row.place().table().storeIfUnchanged(key, row.token(), row.state(), null).stored();
+			Row stored = row.place()
+				.reach()
+				.storeIfUnchanged(key, row.token(), row.state(), TimedStatements.UNTIMED)
+				.stored();
 			if (stored == null) {
 				throw Rejections.endedTooEarly();
 			}
@@ -130,7 +145,7 @@ final class DeferredRows {
 		if (mark == null || mark.remove()) {
 			return false;
 		}
-		this.keys.forEach((key) -> this.shared.storeAfterRollback(Objects.requireNonNull(this.rows.get(key))));
+		this.keys.forEach((key) -> this.shared.storeAfterRollback(row(key)));
 		return true;
 	}
 
@@ -140,7 +155,7 @@ final class DeferredRows {
 		this.mark = null;
 	}
 
-	private record Unchecked(FencingTable table, DefaultLockHandle lock, Row state) {
+	private record Unchecked(LockedRow row, DefaultLockHandle lock) {
 	}
 
 }

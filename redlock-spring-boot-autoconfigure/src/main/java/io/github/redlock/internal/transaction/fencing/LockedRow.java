@@ -66,6 +66,12 @@ record LockedRow(Place place, String key, long token, Row state, BooleanSupplier
 	 * @param schema the schema of the table, or {@code null} for the current one
 	 */
 	record Place(FencingTable table, Connection connection, @Nullable String schema) {
+
+		/** Return the table for a statement of the current transaction. */
+		FencingTable reach() {
+			return this.table.usedIn(this.schema);
+		}
+
 	}
 
 }

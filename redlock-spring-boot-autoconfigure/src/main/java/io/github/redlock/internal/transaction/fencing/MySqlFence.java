@@ -168,7 +168,7 @@ final class MySqlFence {
 		Row seen = witnessOf(table, key, lock);
 		if (isUnexpected(locked, expected, lock)) {
 			this.tokens.keepUnchanged(table, key, lock, locked.before(), seen);
-			this.deferred.add(table, key, lock, locked.before());
+			this.deferred.add(key, lock);
 		}
 		else {
 			this.tokens.finish(table, key, lock, locked, seen, Fencing.ACCEPTED);

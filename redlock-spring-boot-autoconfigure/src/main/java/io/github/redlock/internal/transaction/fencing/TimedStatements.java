@@ -9,6 +9,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 
 import javax.sql.DataSource;
 
@@ -36,6 +37,12 @@ final class TimedStatements {
 	 */
 	private static final Duration MAX_QUERY_TIMEOUT = Duration.ofSeconds(Integer.MAX_VALUE / 1000);
 
+	/**
+	 * Exempts a statement that waits for no row from the transaction's timeout. Spring
+	 * still commits after that timeout, unless a statement has noticed it.
+	 */
+	static final Duration UNTIMED = ChronoUnit.FOREVER.getDuration();
+
 	private final DataSource dataSource;
 
 	private final JdbcTemplate jdbc;
@@ -61,7 +68,9 @@ final class TimedStatements {
 		return this.jdbc.execute(sql, (PreparedStatement statement) -> {
 			new ArgumentPreparedStatementSetter(arguments).setValues(statement);
 			int original = statement.getQueryTimeout();
-			DataSourceUtils.applyTransactionTimeout(statement, this.dataSource);
+			if (!UNTIMED.equals(timeout)) {
+				DataSourceUtils.applyTransactionTimeout(statement, this.dataSource);
+			}
 			int other = statement.getQueryTimeout();
 			int seconds = shorter(other, timeout);
 			if (seconds != other) {

@@ -25,15 +25,14 @@ sealed interface TransactionMark {
 	 * @param afterSavepoint whether the application has set a savepoint, whose release
 	 * would also remove each later one
 	 */
-	static TransactionMark set(FencingTable table, DefaultLockHandle lock, boolean afterSavepoint) {
+	static TransactionMark set(LockedRow.Place place, DefaultLockHandle lock, boolean afterSavepoint) {
 		if (afterSavepoint) {
 			String key = UUID.randomUUID().toString();
-			table.store(key, lock.fencingToken(), lock.ttl());
-			return new TemporaryRow(table, key);
+			place.table().store(key, lock.fencingToken(), lock.ttl());
+			return new TemporaryRow(place, key);
 		}
 		try {
-			Connection connection = table.currentConnection();
-			return new OwnSavepoint(connection, connection.setSavepoint("redlock_mark"));
+			return new OwnSavepoint(place.connection(), place.connection().setSavepoint("redlock_mark"));
 		}
 		catch (SQLException ex) {
 			throw new UncategorizedSQLException("Setting a savepoint", null, ex);
@@ -66,11 +65,11 @@ sealed interface TransactionMark {
 	}
 
 	/** Ends only with a rollback. */
-	record TemporaryRow(FencingTable table, String key) implements TransactionMark {
+	record TemporaryRow(LockedRow.Place place, String key) implements TransactionMark {
 
 		@Override
 		public boolean remove() {
-			return this.table.delete(this.key);
+			return this.place.reach().delete(this.key);
 		}
 
 	}

@@ -32,10 +32,12 @@ import org.mockito.AdditionalAnswers;
 
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Isolation;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -152,6 +154,16 @@ class MySqlFenceTests {
 			work();
 		});
 		assertThat(this.trace).containsExactly("work", "work", "query");
+		assertThat(token()).isGreaterThan(former);
+	}
+
+	@Test
+	void commitsAfterTimeoutOfTransactionAsWithoutLock() {
+		long former = token();
+		transaction(() -> {
+			nested(() -> locked(this::work));
+			((ConnectionHolder) TransactionSynchronizationManager.getResource(this.dataSource)).setTimeoutInMillis(-1);
+		});
 		assertThat(token()).isGreaterThan(former);
 	}
 
