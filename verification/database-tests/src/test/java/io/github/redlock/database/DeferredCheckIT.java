@@ -26,6 +26,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Tests that a late lock on MySQL and MariaDB loses no update by checking later. */
 @Tag("long")
@@ -104,10 +105,10 @@ class DeferredCheckIT {
 
 		@Test
 		void failsCallThatTruncatesBeforeCheck() {
-			assertRejected("DDL", () -> afterRival(stock()::read, () -> {
+			assertThatIllegalStateException().isThrownBy(() -> afterRival(stock()::read, () -> {
 				stock().sell();
 				jdbc().execute("TRUNCATE audit");
-			}));
+			})).withMessageContainingAll("DDL", "do not retry");
 		}
 
 		@Test

@@ -146,6 +146,7 @@ enum Cost {
 	/** H2 rejects the check's own query if the row has changed since the snapshot. */
 	private static boolean isFromCheckOfRow(RuntimeException error, Setup setup) {
 		return is(error, OptimisticLockingFailureException.class, "has ended too early")
+				|| (setup.database().usesInnoDb() && is(error, IllegalStateException.class, "has ended too early"))
 				|| (setup.database() == Database.H2 && is(error, CannotAcquireLockException.class, "FOR UPDATE"));
 	}
 

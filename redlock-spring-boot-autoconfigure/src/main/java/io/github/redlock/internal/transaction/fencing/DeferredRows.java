@@ -110,7 +110,7 @@ final class DeferredRows {
 	/** Check the rows and store their tokens, directly before a commit. */
 	void store() {
 		if (hasEnded()) {
-			throw Rejections.endedTooEarly();
+			throw Rejections.endedBeforeCheck();
 		}
 		check();
 		for (String key : this.keys) {

@@ -54,12 +54,21 @@ public final class Rejections {
 	static RuntimeException endedTooEarly() {
 		return new OptimisticLockingFailureException("The transaction that had stored the fencing token"
 				+ " has ended too early, for example after a deadlock, a timeout, a reconnection or an implicit"
-				+ " commit. The remaining work was rolled back. A rollback or a released savepoint that bypasses Spring can have the same effect:"
+				+ " commit. The remaining work was rolled back. A rollback that bypasses Spring has the same effect:"
 				+ " lock or call fenceTransaction() before you set your own savepoint or, without JPA,"
 				+ " use NESTED propagation. On MySQL and MariaDB, also select the database before the"
 				+ " transaction begins, because a change hides the token. Do not catch a deadlock or a timeout inside"
 				+ " the transaction, and avoid DDL statements, which can commit it implicitly"
 				+ " (see Fencing reference in the reference documentation)");
+	}
+
+	/** A retry could repeat committed work, so this is no concurrency failure. */
+	static RuntimeException endedBeforeCheck() {
+		return new IllegalStateException("Cannot commit: the transaction has ended too early, before the snapshot of a"
+				+ " lock inside it was checked. The remaining work was rolled back, but the earlier work may be committed,"
+				+ " so do not retry. Causes are DDL such as TRUNCATE, a stored procedure or other code that commits or rolls"
+				+ " back, a caught deadlock, and the release of a savepoint that was set directly on the connection. Acquire"
+				+ " all locks before the transaction begins, and set savepoints with TransactionStatus.createSavepoint()");
 	}
 
 	static RuntimeException behindHolder(DefaultLockHandle lock, Throwable cause) {

@@ -42,6 +42,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.willAnswer;
@@ -146,6 +147,10 @@ class MySqlFenceTests {
 			.withMessageContaining(cause);
 	}
 
+	private static void assertEndedBeforeCheck(Runnable call) {
+		assertThatIllegalStateException().isThrownBy(call::run).withMessageContaining("do not retry");
+	}
+
 	@Test
 	void queriesRowOnlyAtCommitAndThenStoresToken() {
 		long former = token();
@@ -222,7 +227,7 @@ class MySqlFenceTests {
 	@Test
 	void rejectsCommitAndStoresTokenIfTransactionHasEndedBeforeCheck() {
 		long former = token();
-		assertRejected("ended too early", () -> transaction(() -> locked(() -> this.ended = true)));
+		assertEndedBeforeCheck(() -> transaction(() -> locked(() -> this.ended = true)));
 		assertThat(token()).isGreaterThan(former);
 	}
 
@@ -249,7 +254,7 @@ class MySqlFenceTests {
 
 	@Test
 	void rejectsCommitIfTransactionWithSavepointWasRolledBackBeforeCheck() {
-		assertRejected("ended too early", () -> transaction(() -> {
+		assertEndedBeforeCheck(() -> transaction(() -> {
 			nested(() -> locked(this::work));
 			new JdbcTemplate(this.dataSource).execute("ROLLBACK");
 		}));
