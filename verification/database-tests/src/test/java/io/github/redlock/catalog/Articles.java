@@ -18,6 +18,8 @@ import jakarta.persistence.Embedded;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
+import jakarta.persistence.Inheritance;
+import jakarta.persistence.InheritanceType;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.MappedSuperclass;
 import jakarta.persistence.PostUpdate;
@@ -155,6 +157,17 @@ public final class Articles {
 	@SecondaryTable(name = "atlas_sales")
 	@AttributeOverride(name = "sold", column = @Column(name = "sold", table = "atlas_sales"))
 	public static class Atlas extends Base {
+
+	}
+
+	@Entity(name = "map")
+	@Inheritance(strategy = InheritanceType.TABLE_PER_CLASS)
+	public static class Chart extends Base {
+
+	}
+
+	@Entity(name = "road_map")
+	public static class RoadChart extends Chart {
 
 	}
 

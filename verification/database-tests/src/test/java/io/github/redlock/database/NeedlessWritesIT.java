@@ -64,7 +64,8 @@ class NeedlessWritesIT {
 
 	abstract static class Contract extends AbstractItemContract {
 
-		private static final List<String> TABLES = List.of("book_labels", "book", "poster", "atlas_sales", "atlas");
+		private static final List<String> TABLES = List.of("book_labels", "book", "poster", "atlas_sales", "atlas",
+				"map");
 
 		@Override
 		SpringApplicationBuilder application() {
@@ -77,7 +78,7 @@ class NeedlessWritesIT {
 			resetTables();
 			TABLES.forEach((table) -> this.admin.execute("DELETE FROM " + table));
 			this.admin.batchUpdate("DELETE FROM supplier", "INSERT INTO supplier (id) VALUES (1)");
-			stock().transaction(() -> Stream.of("book", "poster", "atlas")
+			stock().transaction(() -> Stream.of("book", "poster", "atlas", "map")
 				.forEach((name) -> entities().persist(BeanUtils.instantiateClass(type(name)))));
 		}
 
@@ -99,9 +100,9 @@ class NeedlessWritesIT {
 
 		@ParameterizedTest
 		@MethodSource("otherWork")
-		void laterWorkKeepsUpdateOfAnotherWriter(Runnable work) {
+		void laterWorkKeepsUpdateOfNextHolder(Runnable work) {
 			afterLockedSale((book) -> {
-				this.admin.execute("UPDATE book SET sold = sold + 10, updates = 20");
+				asNextHolder("UPDATE book SET sold = sold + 10, updates = 20");
 				work.run();
 				work.run();
 				assertThat(book.notifications()).isOne();
@@ -113,7 +114,7 @@ class NeedlessWritesIT {
 		@CsvSource(quoteCharacter = '"', value = { "keywords = 'y'", "width = 5", "supplier_id = NULL" })
 		void changeOfAnyColumnIsKept(String change) {
 			afterLockedSale((_) -> stock().transaction(() -> {
-				this.admin.execute("UPDATE book SET " + change);
+				asNextHolder("UPDATE book SET " + change);
 				item().sold++;
 			}));
 			assertThat(number("SELECT COUNT(*) FROM book WHERE " + change.replace("= NULL", "IS NULL"))).isOne();
@@ -123,17 +124,17 @@ class NeedlessWritesIT {
 		void changeOfEntityWithTwoTablesIsKept() {
 			inView(() -> {
 				stock().locked(() -> find("atlas").sell());
-				this.admin.execute("UPDATE atlas SET width = 5");
+				asNextHolder("UPDATE atlas SET width = 5");
 				stock().transaction(() -> item().sold++);
 			});
 			assertThat(number("SELECT width FROM atlas")).isEqualTo(5);
 		}
 
 		@Test
-		void callUnderAnotherLockKeepsUpdateOfAnotherWriter() {
+		void callUnderAnotherLockKeepsUpdateOfNextHolder() {
 			afterLockedSale((_) -> this.redlock.run("other", (_) -> stock().transaction(() -> {
 				item().sold++;
-				this.admin.execute("UPDATE book SET sold = sold + 10");
+				asNextHolder("UPDATE book SET sold = sold + 10");
 			})));
 			assertThat(number("SELECT sold FROM book")).isEqualTo(11);
 		}
@@ -141,7 +142,7 @@ class NeedlessWritesIT {
 		@Test
 		void nextLockedCallSucceedsAfterSkippedWrite() {
 			afterLockedSale((book) -> {
-				this.admin.execute("UPDATE book SET sold = sold + 10, updates = 20");
+				asNextHolder("UPDATE book SET sold = sold + 10, updates = 20");
 				stock().transaction(() -> item().sold++);
 				stock().locked(book::sell);
 			});
@@ -165,7 +166,7 @@ class NeedlessWritesIT {
 		@MethodSource
 		void realChangeIsWrittenAlthoughRowHasChanged(Consumer<Article> change, String rows) {
 			afterLockedSale((book) -> stock().transaction(() -> {
-				this.admin.execute("UPDATE book SET updates = 20");
+				asNextHolder("UPDATE book SET updates = 20");
 				// The query prepares an update, which Hibernate then discards.
 				query("sold_item");
 				change.accept(book);
@@ -177,7 +178,7 @@ class NeedlessWritesIT {
 		@Test
 		void entityIsDeletedAlthoughRowHasChanged() {
 			afterLockedSale((book) -> {
-				this.admin.execute("UPDATE book SET sold = sold + 10");
+				asNextHolder("UPDATE book SET sold = sold + 10");
 				stock().transaction(() -> entities().remove(book));
 			});
 			assertThat(number("SELECT COUNT(*) FROM book")).isZero();
@@ -188,6 +189,30 @@ class NeedlessWritesIT {
 		void changeOfColumnThatUpdateOmitsHasSameResultAsWithoutLock(String name, String table) {
 			assertSameAsWithoutLock(name,
 					() -> stock().transaction(() -> jdbc().execute("UPDATE " + table + " SET sold = sold + 10")));
+		}
+
+		/** A trigger has the same effect. */
+		@Test
+		void changeByOwnSqlHasSameResultAsWithoutLock() {
+			assertSameAsWithoutLock("book", () -> stock().transaction(() -> {
+				jdbc().execute("UPDATE book SET sold = 0");
+				book();
+			}));
+		}
+
+		@Test
+		void keepsUpdateOfNextHolderOfEarlierLock() {
+			afterLockedSale((_) -> {
+				this.redlock.run("other", (_) -> stock().transaction(this::book));
+				asNextHolder("UPDATE book SET sold = sold + 10");
+				stock().transaction(this::book);
+			});
+			assertThat(number("SELECT sold FROM book")).isEqualTo(11);
+		}
+
+		@Test
+		void superclassWithTablePerClassHasSameResultAsWithoutLock() {
+			assertSameAsWithoutLock("map", () -> stock().transaction(() -> item().sold++));
 		}
 
 		@Test
@@ -207,7 +232,7 @@ class NeedlessWritesIT {
 				Item first = item();
 				stock().locked(() -> book().sell());
 				CompletableFuture<Void> held = new CompletableFuture<>();
-				CompletableFuture<Void> holder = inBackground(() -> stock().transaction(() -> {
+				CompletableFuture<Void> holder = inBackground(() -> stock().locked(() -> {
 					jdbc().execute("UPDATE book SET sold = sold + 10");
 					held.complete(null);
 					await().until(() -> isLocked("item"));
@@ -234,6 +259,10 @@ class NeedlessWritesIT {
 			int calls = callConcurrently(() -> afterLockedSale((_) -> stock().transaction(() -> query("sold_item"))),
 					UnsupportedOperationException.class);
 			assertThat(number("SELECT sold FROM book")).isEqualTo(calls).isEqualTo(60);
+		}
+
+		private void asNextHolder(String sql) {
+			inBackground(() -> stock().locked(() -> jdbc().execute(sql))).join();
 		}
 
 		private void assertSameAsWithoutLock(String name, Runnable work) {

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 
@@ -46,13 +45,9 @@ final class OwnRows {
 		return this.rows.values();
 	}
 
-	/** Return the table of the rows, of which there must be one. */
-	FencingTable table() {
-		return this.rows.firstEntry().getValue().place().table();
-	}
-
-	Set<String> keys() {
-		return this.rows.keySet();
+	/** Return the place of the first row, which must exist. */
+	LockedRow.Place first() {
+		return this.rows.firstEntry().getValue().place();
 	}
 
 	void savepoint(Object savepoint) {

@@ -5,9 +5,12 @@
 
 package io.github.redlock.internal.transaction.hibernate;
 
+import java.sql.Connection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import org.hibernate.LockMode;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
@@ -19,6 +22,7 @@ import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.FlushEntityEvent;
 import org.hibernate.event.spi.PreUpdateEvent;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.persister.entity.UnionSubclassEntityPersister;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +34,10 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * An update is <em>needless</em> if the session has written the entity under a lock in an
  * earlier transaction, and only update callbacks have changed it since. Such an update is
- * skipped if it would overwrite a change of the row. Otherwise, it runs as it does
- * without a lock, because callbacks and triggers can observe it. An entity with a version
- * is left to Hibernate.
+ * skipped if it would overwrite a change of the row, and that lock has had a later
+ * holder. Otherwise, it runs as it does without a lock, because callbacks and triggers
+ * can observe it, and a trigger or the request's own SQL can have made the change. An
+ * entity with a version is left to Hibernate.
  * <p>
  * The row is locked and compared only when its update is executed. Before a query,
  * Hibernate prepares all updates, but discards them if none affects the query. A row lock
@@ -40,6 +45,11 @@ import org.jspecify.annotations.Nullable;
  * library.
  */
 final class NeedlessWrites {
+
+	/** The most transactions to remember for one entity. */
+	private static final int MAX_WRITES = 8;
+
+	private static final List<Predicate<Connection>> ASSUMED_SUCCESSOR = List.of((_) -> true);
 
 	private final CurrentLocks locks;
 
@@ -56,7 +66,7 @@ final class NeedlessWrites {
 	private static void beforeCallbacks(FlushEntityEvent event) {
 		EntityEntry entry = event.getEntityEntry();
 		EntityNotes notes = EntityNotes.find(entry);
-		if (notes != null && notes.writtenUnderLock) {
+		if (notes != null && !notes.lockedWrites.isEmpty()) {
 			// Nobody else can change a row that this transaction has written.
 			notes.unchanged = entry.getStatus() == Status.MANAGED && entry.getLockMode() != LockMode.WRITE
 					&& isUnchanged(event, notes.needlessUpdate);
@@ -90,7 +100,8 @@ final class NeedlessWrites {
 
 	private boolean veto(PreUpdateEvent event) {
 		// A stateless session has no entries.
-		if (!(event.getSession() instanceof SessionImplementor session) || event.getPersister().isVersioned()) {
+		if (!(event.getSession() instanceof SessionImplementor session) || event.getPersister().isVersioned()
+				|| isUnion(event.getPersister())) {
 			return false;
 		}
 		EntityEntry entry = session.getPersistenceContextInternal().getEntry(event.getEntity());
@@ -100,7 +111,8 @@ final class NeedlessWrites {
 		}
 		PreparedUpdate needless = notes.needlessUpdate;
 		notes.needlessUpdate = null;
-		if (needless != null && overwritesChange(event.getEntity(), entry, needless, session)) {
+		if (needless != null && overwritesChange(event.getEntity(), entry, needless, session) && session
+			.doReturningWork((connection) -> notes.lockedWrites.stream().anyMatch((each) -> each.test(connection)))) {
 			// The changes of the callbacks would otherwise conflict with the next lock.
 			@Nullable Object[] loaded = entry.getLoadedState();
 			for (int i : needless.dirty) {
@@ -108,8 +120,24 @@ final class NeedlessWrites {
 			}
 			return true;
 		}
-		notes.writtenUnderLock = notes.writtenUnderLock || this.locks.newest() > 0;
+		if (this.locks.newest() > 0) {
+			recordLockedWrite(notes, session.doReturningWork(this.locks::successors));
+		}
 		return false;
+	}
+
+	/** No database can lock the query of a {@code TABLE_PER_CLASS} superclass. */
+	private static boolean isUnion(EntityPersister persister) {
+		return persister instanceof UnionSubclassEntityPersister && persister.hasSubclasses();
+	}
+
+	private static void recordLockedWrite(EntityNotes notes, @Nullable Predicate<Connection> successors) {
+		if (successors == null || notes.lockedWrites.size() == MAX_WRITES) {
+			notes.lockedWrites = ASSUMED_SUCCESSOR;
+		}
+		else if (!notes.lockedWrites.contains(successors)) {
+			notes.lockedWrites = Stream.concat(notes.lockedWrites.stream(), Stream.of(successors)).toList();
+		}
 	}
 
 	private static boolean overwritesChange(Object entity, EntityEntry entry, PreparedUpdate update,
