@@ -76,6 +76,12 @@ class DeferredCheckIT {
 			});
 		}
 
+		private DataSourceTransactionManager jdbcManager() {
+			DataSourceTransactionManager manager = new DataSourceTransactionManager(jdbc().getDataSource());
+			this.context.getAutowireCapableBeanFactory().initializeBean(manager, "jdbcManager");
+			return manager;
+		}
+
 		private static void assertRejected(String cause, Runnable call) {
 			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(call::run)
 				.withMessageContaining(cause);
@@ -158,13 +164,31 @@ class DeferredCheckIT {
 
 		@Test
 		void storesTokenBeforeOtherManagerCommitsSameConnection() {
-			DataSourceTransactionManager other = new DataSourceTransactionManager(jdbc().getDataSource());
-			this.context.getAutowireCapableBeanFactory().initializeBean(other, "other");
+			DataSourceTransactionManager other = jdbcManager();
 			stock().transaction(() -> {
 				stock().read();
 				stock().locked(() -> new TransactionTemplate(other).executeWithoutResult((_) -> stock().sell()));
 			});
-			assertThat(sold()).isOne();
+			stock().transaction(() -> {
+				stock().read();
+				new TransactionTemplate(other).executeWithoutResult((_) -> stock().locked(stock()::sell));
+			});
+			assertThat(sold()).isEqualTo(2);
+		}
+
+		@Test
+		void rejectsOutdatedReadAlthoughRollbackToSavepointDiscardsSnapshot() {
+			DataSourceTransactionManager manager = jdbcManager();
+			assertRejected("predates", () -> new TransactionTemplate(manager).executeWithoutResult((status) -> {
+				Object savepoint = status.createSavepoint();
+				stock().read();
+				inBackground(() -> stock().locked(stock()::sell)).join();
+				stock().lockedWithoutTransaction(() -> {
+					long sold = stock().read();
+					status.rollbackToSavepoint(savepoint);
+					stock().write(sold + 1);
+				});
+			}));
 		}
 
 	}

@@ -15,7 +15,6 @@ import java.util.stream.Collectors;
 import io.github.redlock.internal.core.event.RedlockObserver.Fencing;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The rows that a {@link MySqlFence} has locked, but left unchanged. The row lock keeps
@@ -23,10 +22,13 @@ import org.jspecify.annotations.Nullable;
  * its own write instead of its snapshot.
  * <p>
  * The {@link #check} of the snapshot waits until outdated data could be committed: by
- * this transaction, or by one that suspends it. A {@link TransactionMark} reveals whether
- * the database has ended the transaction, and with it the snapshot, before that.
+ * this transaction, or by one that suspends it. It also precedes the rollback to a
+ * savepoint that can discard the snapshot. A {@link TransactionMark} reveals whether the
+ * database has ended the transaction, and with it the snapshot, before that.
  */
 final class DeferredRows {
+
+	final TransactionMark mark = new TransactionMark();
 
 	private final OwnRows rows;
 
@@ -41,17 +43,9 @@ final class DeferredRows {
 	 */
 	private final Map<String, Unchecked> unchecked = new HashMap<>(0);
 
-	private @Nullable TransactionMark mark;
-
-	private boolean afterSavepoint;
-
 	DeferredRows(OwnRows rows, SharedRows shared) {
 		this.rows = rows;
 		this.shared = shared;
-	}
-
-	void savepointSet() {
-		this.afterSavepoint = true;
 	}
 
 	/** Defer one of the {@link OwnRows}. */
@@ -59,9 +53,7 @@ final class DeferredRows {
 		LockedRow row = row(key);
 		this.keys.add(key);
 		this.unchecked.put(key, new Unchecked(row, lock));
-		if (this.mark == null) {
-			this.mark = TransactionMark.set(row.place(), lock, this.afterSavepoint);
-		}
+		this.mark.setIfAbsent(row.place().connection());
 	}
 
 	private LockedRow row(String key) {
@@ -78,7 +70,7 @@ final class DeferredRows {
 			this.keys.removeLast();
 		}
 		if (this.keys.isEmpty()) {
-			this.mark = null;
+			this.mark.forget();
 		}
 	}
 
@@ -140,9 +132,7 @@ final class DeferredRows {
 	 * holder would otherwise not notice that its snapshot lacks that work.
 	 */
 	private boolean hasEnded() {
-		TransactionMark mark = this.mark;
-		this.mark = null;
-		if (mark == null || mark.remove()) {
+		if (!this.mark.showsEnd()) {
 			return false;
 		}
 		this.keys.forEach((key) -> this.shared.storeAfterRollback(row(key)));
@@ -152,7 +142,7 @@ final class DeferredRows {
 	void clear() {
 		this.keys.clear();
 		this.unchecked.clear();
-		this.mark = null;
+		this.mark.forget();
 	}
 
 	private record Unchecked(LockedRow row, DefaultLockHandle lock) {

@@ -201,11 +201,17 @@ final class MySqlFence {
 	}
 
 	/**
-	 * Record that a rollback to a savepoint has undone rows, and perhaps the snapshot.
+	 * Record that a rollback to a savepoint is about to undo rows, and perhaps the
+	 * snapshot.
 	 */
 	void rowsUndone() {
 		this.snapshotTaken = false;
 		this.deferred.rowsUndone();
+		// If no table was used before that savepoint, the snapshot is about to be
+		// discarded, but the application still has what it has read.
+		if (this.rows.isEmpty()) {
+			this.deferred.check();
+		}
 	}
 
 }

@@ -9,10 +9,16 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 
+import javax.sql.DataSource;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.mockito.Answers;
+
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.BDDMockito.given;
@@ -39,6 +45,20 @@ class BeginProbeTests {
 	void trustsServerThatRejectsStatementAfterQuery() throws SQLException {
 		given(this.connection.createStatement().execute(SET)).willThrow(this.begun);
 		assertThat(choose()).isEqualTo(BeginProbe.SET_TRANSACTION);
+	}
+
+	/** With several routes, the table keeps its unqualified name. */
+	@Test
+	void tableUsesProbeOnlyWithOneRoute() {
+		DataSource dataSource = new SingleConnectionDataSource(this.connection, true);
+		FencingTable table = new FencingTable(dataSource,
+				new FencingTableInitializer.Traits(
+						new FencingStatements(FencingDialect.MYSQL, FencingTableName.DEFAULT), true, "shop",
+						BeginProbe.SET_TRANSACTION));
+		new TransactionTemplate(new DataSourceTransactionManager(dataSource)).executeWithoutResult((_) -> {
+			assertThat(table.hasBegun()).isEmpty();
+			assertThat(table.qualified(false).hasBegun()).contains(false);
+		});
 	}
 
 	@Test

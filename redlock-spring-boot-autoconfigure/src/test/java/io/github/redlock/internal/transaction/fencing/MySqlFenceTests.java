@@ -7,10 +7,13 @@ package io.github.redlock.internal.transaction.fencing;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
@@ -69,13 +72,9 @@ class MySqlFenceTests {
 
 		@Override
 		public Connection getConnection() throws SQLException {
-			Connection connection = mock(Connection.class, AdditionalAnswers.delegatesTo(super.getConnection()));
-			willAnswer((_) -> {
-				if (MySqlFenceTests.this.ended) {
-					throw new SQLException("SAVEPOINT does not exist", "42000", 1305);
-				}
-				return null;
-			}).given(connection).releaseSavepoint(any());
+			Connection target = super.getConnection();
+			Connection connection = mock(Connection.class, AdditionalAnswers.delegatesTo(target));
+			imitateSavepoints(connection, target);
 			return connection;
 		}
 
@@ -89,8 +88,24 @@ class MySqlFenceTests {
 	/** Whether the snapshot lacks the rows. */
 	private boolean outdated;
 
-	/** Whether the database has ended the transaction, and with it each savepoint. */
-	private boolean ended;
+	/** The names of the savepoints, which MySQL removes with the transaction. */
+	private final List<String> savepoints = new ArrayList<>();
+
+	/** Unlike H2, MySQL releases a savepoint together with all later ones. */
+	private void imitateSavepoints(Connection connection, Connection target) throws SQLException {
+		willAnswer((call) -> {
+			this.savepoints.add(call.getArgument(0));
+			return target.setSavepoint(call.getArgument(0));
+		}).given(connection).setSavepoint(any());
+		willAnswer((call) -> {
+			int position = this.savepoints.indexOf(call.<Savepoint>getArgument(0).getSavepointName());
+			if (position < 0) {
+				throw new SQLException("SAVEPOINT does not exist", "42000", 1305);
+			}
+			this.savepoints.subList(position, this.savepoints.size()).clear();
+			return null;
+		}).given(connection).releaseSavepoint(any());
+	}
 
 	@BeforeEach
 	void storeFirstToken() {
@@ -211,23 +226,67 @@ class MySqlFenceTests {
 		assertThat(token()).isGreaterThan(former);
 	}
 
-	@Test
-	void checksRowAtCommitAlthoughRollbackToSavepointHasUndoneIt() {
+	/** After another token, the rollback cannot discard the snapshot. */
+	@ParameterizedTest
+	@CsvSource({ "false, query work", "true, work query" })
+	void checksRowThatRollbackToSavepointUndoes(boolean afterToken, String order) {
 		Runnable call = () -> transaction(() -> {
+			if (afterToken) {
+				this.redlock.run(UUID.randomUUID().toString(), LockHandle::ensureValid);
+			}
 			assertThatExceptionOfType(ArithmeticException.class)
 				.isThrownBy(() -> nested(() -> locked(MySqlFenceTests::fail)));
 			work();
 		});
 		call.run();
-		assertThat(this.trace).containsExactly("work", "query");
+		assertThat(this.trace).containsExactly(order.split(" "));
 		this.outdated = true;
 		assertRejected("predates", call);
 	}
 
 	@Test
+	void rejectsOutdatedSnapshotBeforeWorkOfTransactionOnAnotherDatabase() {
+		DataSourceTransactionManager other = new DataSourceTransactionManager(
+				this.opened.add(DatabaseServer.h2()).jdbc().getDataSource());
+		this.outdated = true;
+		assertRejected("predates", () -> transaction(
+				() -> new TransactionTemplate(other).executeWithoutResult((_) -> locked(this::work))));
+		assertThat(this.trace).containsExactly("query");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void storesTokenBeforeAnotherManagerCommitsSameConnection(boolean lockedInside) {
+		// Like a JDBC manager inside a JPA transaction, it begins on the bound
+		// connection.
+		DataSourceTransactionManager other = new DataSourceTransactionManager(this.dataSource) {
+
+			@Override
+			protected boolean isExistingTransaction(Object transaction) {
+				return false;
+			}
+
+			@Override
+			protected void doBegin(Object transaction, TransactionDefinition definition) {
+			}
+
+			@Override
+			protected void doCleanupAfterCompletion(Object transaction) {
+				MySqlFenceTests.this.savepoints.clear();
+			}
+
+		};
+		new TransactionGuard(new Warnings(), true, (_) -> this.table).postProcessAfterInitialization(other, "other");
+		Consumer<Runnable> inner = (work) -> new TransactionTemplate(other).executeWithoutResult((_) -> work.run());
+		transaction(lockedInside ? () -> inner.accept(() -> locked(this::work))
+				: () -> locked(() -> inner.accept(this::work)));
+		assertThat(this.trace).containsExactly("query", "work");
+	}
+
+	@Test
 	void rejectsCommitAndStoresTokenIfTransactionHasEndedBeforeCheck() {
 		long former = token();
-		assertEndedBeforeCheck(() -> transaction(() -> locked(() -> this.ended = true)));
+		assertEndedBeforeCheck(() -> transaction(() -> locked(this.savepoints::clear)));
 		assertThat(token()).isGreaterThan(former);
 	}
 
@@ -236,7 +295,7 @@ class MySqlFenceTests {
 	void rollbackStoresTokenOnlyIfTransactionHasEndedBefore(boolean ended) {
 		long former = token();
 		assertThatExceptionOfType(ArithmeticException.class).isThrownBy(() -> transaction(() -> locked(() -> {
-			this.ended = ended;
+			this.savepoints.removeIf((_) -> ended);
 			fail();
 		})));
 		assertThat(token() > former).isEqualTo(ended);
@@ -244,19 +303,21 @@ class MySqlFenceTests {
 
 	@Test
 	void releaseOfEarlierSavepointIsNotTakenForEndOfTransaction() {
-		long former = token();
-		transaction(() -> {
-			nested(() -> locked(this::work));
-			this.ended = true;
-		});
-		assertThat(token()).isGreaterThan(former);
+		transaction(() -> nested(() -> nested(() -> locked(this::work))));
+		transaction(() -> new TransactionTemplate(this.manager).executeWithoutResult((status) -> {
+			Object savepoint = status.createSavepoint();
+			locked(this::work);
+			status.releaseSavepoint(savepoint);
+		}));
+		assertThat(this.trace).containsExactly("work", "query", "work", "query");
 	}
 
 	@Test
-	void rejectsCommitIfTransactionWithSavepointWasRolledBackBeforeCheck() {
+	void rejectsCommitIfTransactionHasEndedBetweenNestedBlocks() {
 		assertEndedBeforeCheck(() -> transaction(() -> {
 			nested(() -> locked(this::work));
-			new JdbcTemplate(this.dataSource).execute("ROLLBACK");
+			this.savepoints.clear();
+			nested(this::work);
 		}));
 	}
 
