@@ -37,11 +37,13 @@ final class LastCheck {
 
 	/**
 	 * Let the commit of some bound resources make the check.
+	 * @param jta whether this is a JTA transaction, in which the sessions of an outer,
+	 * local one are still bound
 	 * @return whether any of them is a Hibernate session of this transaction
 	 */
-	boolean handTo(Collection<?> resources) {
+	boolean handTo(Collection<?> resources, boolean jta) {
 		for (Object resource : resources) {
-			if (HibernateSessions.afterLastFlush(resource, this::sessionFlushed)) {
+			if (HibernateSessions.afterLastFlush(resource, jta, this::sessionFlushed)) {
 				this.handedOver = true;
 				this.sessions++;
 			}

@@ -43,6 +43,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.isNull;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.mock;
 
 /** Tests that a locked transaction flushes exactly as one without a lock does. */
 class CommitFlushIT {
@@ -143,26 +147,37 @@ class CommitFlushIT {
 			assertThat(number("SELECT words FROM note_aud")).isOne();
 		}
 
+		private void withListener(TransactionExecutionListener listener, Runnable test) {
+			ConfigurableTransactionManager manager = this.context.getBean(ConfigurableTransactionManager.class);
+			List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+			manager.addListener(listener);
+			try {
+				test.run();
+			}
+			finally {
+				manager.setTransactionExecutionListeners(listeners);
+			}
+		}
+
 		@Test
 		void includesChangeOfLaterTransactionListener() {
-			ConfigurableTransactionManager manager = this.context.getBean(ConfigurableTransactionManager.class);
-			List<TransactionExecutionListener> listeners = List.copyOf(manager.getTransactionExecutionListeners());
 			AtomicReference<Offer> loaded = new AtomicReference<>();
-			manager.addListener(new TransactionExecutionListener() {
+			withListener(new TransactionExecutionListener() {
 
 				@Override
 				public void beforeCommit(TransactionExecution transaction) {
 					loaded.get().price = 7;
 				}
 
-			});
-			try {
-				assertSameWithLock(() -> loaded.set(offer()));
-			}
-			finally {
-				manager.setTransactionExecutionListeners(new ArrayList<>(listeners));
-			}
+			}, () -> assertSameWithLock(() -> loaded.set(offer())));
 			assertThat(number("SELECT price FROM offer")).isEqualTo(7);
+		}
+
+		@Test
+		void tellsLaterTransactionListenerOfRollback() {
+			TransactionExecutionListener listener = mock();
+			withListener(listener, this::rollsBackIfLockIsLostInCallbackThatFlushHasRegistered);
+			then(listener).should().afterRollback(any(), isNull());
 		}
 
 		@Test

@@ -16,8 +16,9 @@ import org.hibernate.engine.spi.TransactionCompletionCallbacks.BeforeCompletionC
  */
 record CommitCallback(Runnable action, boolean last) implements BeforeCompletionCallback {
 
-	static boolean register(Object entityManager, Runnable action) {
-		if (entityManager instanceof SessionImplementor session && session.isJoinedToTransaction()) {
+	static boolean register(Object entityManager, boolean jta, Runnable action) {
+		if (entityManager instanceof SessionImplementor session && session.isJoinedToTransaction()
+				&& session.getTransactionCoordinator().getTransactionCoordinatorBuilder().isJta() == jta) {
 			session.getTransactionCompletionCallbacks().registerCallback(new CommitCallback(action, false));
 			return true;
 		}
