@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 
 import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.LockScope;
-import io.github.redlock.internal.transaction.fencing.Rejections;
+import io.github.redlock.internal.transaction.fencing.FencingErrors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,7 +83,7 @@ public final class Warnings implements Serializable {
 					checksSnapshot
 							? "If the transaction has already read or locked something, a contended call can fail. It can also lose"
 									+ " an update, for example if the previous holder has written outside a transaction. "
-									+ Rejections.STALE_SNAPSHOT_FIX
+									+ FencingErrors.STALE_SNAPSHOT_FIX
 							: "Acquire the lock before the transaction begins. Otherwise, load the data only under the lock, keep"
 									+ " releaseAfterTransaction enabled and set READ_COMMITTED isolation on the method that begins the"
 									+ " transaction, or add @Version, which makes conflicting calls fail",

@@ -92,7 +92,7 @@ final class DeferredRows {
 		this.unchecked.forEach((key, each) -> {
 			if (!each.row.state().equals(snapshot.get(key))) {
 				each.lock.fenced(Fencing.STALE_SNAPSHOT);
-				throw Rejections.staleSnapshot(each.lock, null);
+				throw FencingErrors.staleSnapshot(each.lock, null);
 			}
 		});
 		this.unchecked.values().forEach((each) -> each.lock.fenced(Fencing.ACCEPTED));
@@ -102,7 +102,7 @@ final class DeferredRows {
 	/** Check the rows and store their tokens, directly before a commit. */
 	void store() {
 		if (hasEnded()) {
-			throw Rejections.endedBeforeCheck();
+			throw FencingErrors.endedBeforeCheck();
 		}
 		check();
 		for (String key : this.keys) {
@@ -113,7 +113,7 @@ final class DeferredRows {
 				.storeIfUnchanged(key, row.token(), row.state(), TimedStatements.UNTIMED)
 				.stored();
 			if (stored == null) {
-				throw Rejections.endedTooEarly();
+				throw FencingErrors.endedTooEarly();
 			}
 			this.rows.put(new LockedRow(row.place(), key, row.token(), stored, row.reconnected()));
 		}

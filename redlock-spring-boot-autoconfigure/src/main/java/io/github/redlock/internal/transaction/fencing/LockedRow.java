@@ -36,7 +36,7 @@ record LockedRow(Place place, String key, long token, Row state, BooleanSupplier
 		Map<Place, List<LockedRow>> byPlace = new HashMap<>();
 		for (LockedRow row : rows) {
 			if (row.reconnected.getAsBoolean()) {
-				throw Rejections.endedTooEarly();
+				throw FencingErrors.endedTooEarly();
 			}
 			if (read) {
 				byPlace.computeIfAbsent(row.place, (_) -> new ArrayList<>()).add(row);
@@ -51,7 +51,7 @@ record LockedRow(Place place, String key, long token, Row state, BooleanSupplier
 		for (LockedRow row : rows) {
 			if (!row.state.equals(current.get(row.key))) {
 				if (rows.size() == 1) {
-					throw Rejections.endedTooEarly();
+					throw FencingErrors.endedTooEarly();
 				}
 				// The connection may limit its results, as with Connector/J's maxRows.
 				verify(place, List.of(row), inspection);

@@ -158,7 +158,7 @@ final class MySqlFence {
 		});
 		// Fail only now, so that an inner transaction knows all rows that are locked.
 		if (!outdated.isEmpty()) {
-			throw Rejections.staleSnapshot(outdated.getFirst(), null);
+			throw FencingErrors.staleSnapshot(outdated.getFirst(), null);
 		}
 	}
 

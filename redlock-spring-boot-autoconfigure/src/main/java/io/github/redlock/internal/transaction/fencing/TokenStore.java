@@ -124,7 +124,7 @@ final class TokenStore {
 			return Objects.requireNonNullElseGet(locked.stored(), () -> table.store(key, lock.fencingToken(), null));
 		}
 		catch (DataAccessException ex) {
-			throw SqlErrors.violatesCheck(SqlErrors.find(ex)) ? Rejections.olderThanTable(lock, ex) : ex;
+			throw SqlErrors.violatesCheck(SqlErrors.find(ex)) ? FencingErrors.olderThanTable(lock, ex) : ex;
 		}
 	}
 
@@ -134,7 +134,7 @@ final class TokenStore {
 			// Another thread has released the lock in the meantime, so lose() had no
 			// effect, and the check before the commit would find no loss. Throw an
 			// exception to prevent the commit.
-			throw Rejections.staleSnapshot(lock, null);
+			throw FencingErrors.staleSnapshot(lock, null);
 		}
 	}
 
@@ -150,24 +150,24 @@ final class TokenStore {
 			boolean stale = ex instanceof DataAccessException error && table.dialect().isSerializationFailure(error);
 			lock.fenced(stale ? Fencing.STALE_SNAPSHOT : Fencing.FAILED);
 			if (stale) {
-				throw Rejections.staleSnapshot(lock, ex);
+				throw FencingErrors.staleSnapshot(lock, ex);
 			}
 			if (!(ex instanceof DataAccessException error)) {
 				throw ex;
 			}
 			if (SqlErrors.violatesCheck(SqlErrors.find(ex))) {
-				throw Rejections.olderThanTable(lock, error);
+				throw FencingErrors.olderThanTable(lock, error);
 			}
 			if (behindHolder && this.waits.isBehindHolder(lock)) {
-				throw Rejections.behindHolder(lock, ex);
+				throw FencingErrors.behindHolder(lock, ex);
 			}
 			if (table.dialect().isLockTimeout(error)) {
 				// Spring 7.1 throws this type for a lock timeout with Connector/J, and
 				// applications retry it. Use it for MariaDB's driver and PostgreSQL too.
-				throw new CannotAcquireLockException(Rejections.waitTimedOut(lock), ex.getCause());
+				throw new CannotAcquireLockException(FencingErrors.waitTimedOut(lock), ex.getCause());
 			}
 			if (timeout != null && SqlErrors.isTimeout(SqlErrors.find(ex))) {
-				throw new QueryTimeoutException(Rejections.waitTimedOut(lock), ex.getCause());
+				throw new QueryTimeoutException(FencingErrors.waitTimedOut(lock), ex.getCause());
 			}
 			throw MySqlRemedies.forRowWait(ex);
 		}

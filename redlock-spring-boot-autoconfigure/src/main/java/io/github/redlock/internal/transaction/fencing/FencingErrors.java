@@ -15,7 +15,7 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.dao.OptimisticLockingFailureException;
 
 /** The exceptions with which the fencing table rejects a transaction. */
-public final class Rejections {
+public final class FencingErrors {
 
 	public static final String STALE_SNAPSHOT_FIX = "To avoid this failure, acquire the lock before the transaction begins and"
 			+ " write the protected data only in that transaction. If that data is read only under the lock, you can"
@@ -24,7 +24,7 @@ public final class Rejections {
 			+ " @Transactional or TransactionTemplate, and call it from a NOT_SUPPORTED method of another bean, which takes"
 			+ " a second connection (see Fencing in the reference documentation)";
 
-	private Rejections() {
+	private FencingErrors() {
 	}
 
 	static RuntimeException staleSnapshot(DefaultLockHandle lock, @Nullable Throwable cause) {
