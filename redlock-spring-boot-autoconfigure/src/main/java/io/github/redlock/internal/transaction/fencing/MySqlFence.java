@@ -140,7 +140,7 @@ final class MySqlFence {
 			this.snapshotTaken = this.hasQueried.test(table.currentConnection());
 		}
 		// At SERIALIZABLE, a query before the rows are locked would lock their gaps.
-		return this.snapshotTaken && this.isolation.getAsInt() == Connection.TRANSACTION_REPEATABLE_READ;
+		return this.snapshotTaken && isRepeatableRead(table);
 	}
 
 	private void checkAndStore(FencingTable table, SortedMap<String, DefaultLockHandle> locks) {

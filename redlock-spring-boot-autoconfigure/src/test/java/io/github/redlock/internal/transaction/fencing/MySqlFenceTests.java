@@ -332,10 +332,12 @@ class MySqlFenceTests {
 
 	/** At {@code SERIALIZABLE}, a query before the row is locked would lock its gap. */
 	@ParameterizedTest
-	@CsvSource({ "REPEATABLE_READ, true", "SERIALIZABLE, false" })
+	@CsvSource({ "REPEATABLE_READ, true", "DEFAULT, true", "SERIALIZABLE, false" })
 	void rejectsKnownSnapshotImmediatelyAtRepeatableRead(Isolation isolation, boolean immediately) {
 		this.outdated = true;
 		willReturn(true).given(this.table).inheritsSnapshots();
+		// The server contradicts the default level that the driver has reported.
+		willReturn(isolation == Isolation.DEFAULT).given(this.table).isRepeatableRead();
 		TransactionTemplate template = new TransactionTemplate(new DataSourceTransactionManager(this.dataSource));
 		template.setIsolationLevel(isolation.value());
 		try (LockHandle lock = this.redlock.acquire("a")) {
