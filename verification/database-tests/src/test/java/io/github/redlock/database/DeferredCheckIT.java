@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -155,6 +157,8 @@ class DeferredCheckIT {
 						jdbc().execute("USE tenant");
 						lock.fenceTransaction();
 						jdbc().execute("USE " + home);
+						((ConnectionHolder) TransactionSynchronizationManager.getResource(jdbc().getDataSource()))
+							.setTimeoutInMillis(-1);
 					});
 					assertThat(this.admin.queryForObject("SELECT token FROM tenant.redlock_fence", Long.class))
 						.isEqualTo(lock.fencingToken());

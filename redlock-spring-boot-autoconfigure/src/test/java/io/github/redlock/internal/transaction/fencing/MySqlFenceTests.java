@@ -216,6 +216,17 @@ class MySqlFenceTests {
 	}
 
 	@Test
+	void rejectsInnerTransactionAfterRollbackToSavepointHasFoundOutdatedSnapshot() {
+		this.outdated = true;
+		assertRejected("predates", () -> transaction(() -> {
+			assertThatExceptionOfType(ArithmeticException.class)
+				.isThrownBy(() -> nested(() -> locked(MySqlFenceTests::fail)));
+			inner(this::work);
+		}));
+		assertThat(this.trace).containsExactly("query");
+	}
+
+	@Test
 	void innerTransactionReliesOnRowThatHasNoTokenYet() {
 		long former = token();
 		assertThatExceptionOfType(ArithmeticException.class).isThrownBy(() -> transaction(() -> locked(() -> {
