@@ -78,16 +78,8 @@ scenarios:
   - name: a successor that has only written sees the commit for which it has waited
     run: lockedTx{book pause} ; tx{write lock book unlock} ; SILENT
     databases: [mysql, mariadb]
-    snapshot: false
     stored: [A1, B1, B2]
     costs: [WAIT_FOR_OTHER_HOLDER]
-
-  - name: a successor that has only written gets a retryable exception, because its snapshot predates its wait
-    run: lockedTx{book pause} ; tx{write lock book unlock} ; SILENT
-    databases: [mysql, mariadb]
-    snapshot: true
-    stored: [A1]
-    costs: [WAIT_FOR_OTHER_HOLDER, STALE_SNAPSHOT]
 
   - name: a late lock leaves the snapshot to the first query, which sees an inner commit
     run: tx{lockedTx{new{book} book}}
