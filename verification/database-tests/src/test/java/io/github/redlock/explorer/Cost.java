@@ -123,7 +123,8 @@ enum Cost {
 					&& isFromCheckOfRow(error, run.setup());
 			case ABORTED_TEMPLATE -> isAborted(error) && snapshotPrecedesRow && actor.has(Trait.SUSPENDING_TEMPLATE);
 			case CONTINUED_AFTER_ERROR -> (followsError || actor.program.has(Word.DEADLOCK))
-					&& (isAborted(error) || error instanceof UnexpectedRollbackException);
+					&& (isAborted(error) || error instanceof UnexpectedRollbackException
+							|| is(error, CannotCreateTransactionException.class, "already marked as rollback-only"));
 			case CALLBACK_DURING_ROLLBACK -> actor.journal.errorsDuringRollback.contains(error)
 					&& (is(error, IllegalStateException.class, "Use a read-write transaction")
 							|| is(error, CannotCreateTransactionException.class, "already marked as rollback-only"));
