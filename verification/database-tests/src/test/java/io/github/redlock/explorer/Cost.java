@@ -122,9 +122,10 @@ enum Cost {
 			case ENDED_EARLY -> (actor.program.has(Word.DEADLOCK) || actor.has(Trait.DDL_IN_LOCKED_TRANSACTION))
 					&& isFromCheckOfRow(error, run.setup());
 			case ABORTED_TEMPLATE -> isAborted(error) && snapshotPrecedesRow && actor.has(Trait.SUSPENDING_TEMPLATE);
-			case CONTINUED_AFTER_ERROR -> (followsError || actor.program.has(Word.DEADLOCK))
-					&& (isAborted(error) || error instanceof UnexpectedRollbackException
-							|| is(error, CannotCreateTransactionException.class, "already marked as rollback-only"));
+			case CONTINUED_AFTER_ERROR -> (followsError || actor.program.has(Word.DEADLOCK)) && (isAborted(error)
+					|| error instanceof UnexpectedRollbackException
+					|| (!actor.journal.errorsDuringRollback.contains(error)
+							&& is(error, CannotCreateTransactionException.class, "already marked as rollback-only")));
 			case CALLBACK_DURING_ROLLBACK -> actor.journal.errorsDuringRollback.contains(error)
 					&& (is(error, IllegalStateException.class, "Use a read-write transaction")
 							|| is(error, CannotCreateTransactionException.class, "already marked as rollback-only"));
