@@ -72,8 +72,10 @@ public final class CurrentLock {
 	 * Run an action whose transactions do not depend on the locks of the current thread.
 	 * Use this method to record a failure, for example in an audit table. A transaction
 	 * that begins inside the action commits even if a lock was lost, is not fenced, and
-	 * does not affect {@link LockLostException#isRolledBack()}. Inside an existing
-	 * transaction, the action must use {@code REQUIRES_NEW} propagation.
+	 * does not affect {@link LockLostException#isRolledBack()}. A later failure of the
+	 * locked call is not {@link SafeToRetry}, because a retry would repeat the action.
+	 * Inside an existing transaction, the action must use {@code REQUIRES_NEW}
+	 * propagation.
 	 * <p>
 	 * The locks stay held, but {@link #get()} does not return them during the action. Do
 	 * not write the data that the locks protect.

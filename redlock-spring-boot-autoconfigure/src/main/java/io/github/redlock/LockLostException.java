@@ -59,8 +59,9 @@ public class LockLostException extends RedlockException {
 
 	/**
 	 * Return whether the library rolled back a transaction because of the loss, and saw
-	 * no transaction commit under the lock. Only then is it known that a retry does not
-	 * repeat transactional work. {@code false} means that the outcome is unknown.
+	 * no transaction commit under the lock. {@code false} means that the outcome is
+	 * unknown. To decide on a retry, use {@link SafeToRetry}, which also covers the other
+	 * failures.
 	 * <p>
 	 * This flag does not cover auto-commit writes, remote calls, or transactions that the
 	 * library does not guard, such as those on other threads. On MySQL, MariaDB and H2,

@@ -8,7 +8,6 @@ package io.github.redlock.sample;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
@@ -25,8 +24,8 @@ class ShopExceptionHandler {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShopExceptionHandler.class);
 
-	@ExceptionHandler({ DuplicateKeyException.class, ConcurrencyFailureException.class })
-	ProblemDetail handleConcurrentUpdate(RuntimeException ex) {
+	@ExceptionHandler
+	ProblemDetail handleConcurrentUpdate(DuplicateKeyException ex) {
 		logger.info("Rolled back request: {}", ex.getMessage());
 		return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE,
 				"The request was rolled back because of a concurrent update. Try again.");

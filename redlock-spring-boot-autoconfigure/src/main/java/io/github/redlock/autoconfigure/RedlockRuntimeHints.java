@@ -56,6 +56,10 @@ final class RedlockRuntimeHints implements RuntimeHintsRegistrar {
 		for (List<String> names : List.of(DETECTED_CLASSES, Routing.DETECTED_CLASSES, FencingTables.SEATA)) {
 			names.forEach((name) -> hints.reflection().registerTypeIfPresent(classLoader, name));
 		}
+		// Spring creates the predicate of @Retryable by reflection.
+		hints.reflection()
+			.registerTypeIfPresent(classLoader, "io.github.redlock.SafeToRetry",
+					MemberCategory.INVOKE_DECLARED_CONSTRUCTORS);
 		registerProperties(hints.reflection());
 		registerConnections(hints);
 		registerSpringInternals(hints.reflection());

@@ -6,9 +6,12 @@
 package com.example.inventory;
 
 import io.github.redlock.LockContentionException;
-import io.github.redlock.LockLostException;
-import io.github.redlock.LockNotAcquiredException;
+import io.github.redlock.RedlockException;
+import io.github.redlock.SafeToRetry;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
+import org.springframework.dao.TransientDataAccessException;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.ErrorResponse;
@@ -18,24 +21,23 @@ import org.springframework.web.bind.annotation.RestControllerAdvice;
 @RestControllerAdvice
 class LockErrorAdvice {
 
-	@ExceptionHandler
-	ErrorResponse contention(LockContentionException ex) {
-		return retryLater(ex, HttpStatus.CONFLICT, "The resource is in use. Try again later.");
-	}
+	private static final Logger logger = LoggerFactory.getLogger(LockErrorAdvice.class);
 
-	@ExceptionHandler
-	ErrorResponse unavailable(LockNotAcquiredException ex) {
-		return retryLater(ex, HttpStatus.SERVICE_UNAVAILABLE, "Locking is temporarily unavailable.");
+	@ExceptionHandler({ RedlockException.class, TransientDataAccessException.class })
+	ErrorResponse failed(RuntimeException ex) {
+		if (!SafeToRetry.after(ex)) {
+			logger.error("A request failed, and may have taken effect", ex);
+			return ErrorResponse.create(ex, HttpStatus.INTERNAL_SERVER_ERROR,
+					"The request failed, but may have taken effect. Check before retrying.");
+		}
+		if (ex instanceof LockContentionException) {
+			return retryLater(ex, HttpStatus.CONFLICT, "The resource is in use. Try again later.");
+		}
+		return retryLater(ex, HttpStatus.SERVICE_UNAVAILABLE, "The request could not be processed. Try again later.");
 	}
 
 	private ErrorResponse retryLater(Exception ex, HttpStatus status, String detail) {
 		return ErrorResponse.builder(ex, status, detail).header(HttpHeaders.RETRY_AFTER, "1").build();
-	}
-
-	@ExceptionHandler
-	ErrorResponse lost(LockLostException ex) {
-		return ErrorResponse.create(ex, HttpStatus.INTERNAL_SERVER_ERROR,
-				"The lock was lost during processing. The request may have taken effect; check before retrying.");
 	}
 
 }

@@ -10,12 +10,14 @@ import java.util.List;
 
 import io.github.redlock.LockLostException;
 import io.github.redlock.annotation.DistributedLock;
+import io.github.redlock.internal.scope.RetryEvidence;
 import io.github.redlock.test.AutoConfigureRedlock;
 import io.github.redlock.test.InMemoryLocks;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.dao.QueryTimeoutException;
 import org.springframework.test.web.servlet.MockMvc;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -55,6 +57,16 @@ class LockErrorAdviceTests {
 			return "done";
 		}
 
+		@GetMapping("/rolled-back")
+		public String rolledBack() {
+			throw new LockLostException(List.of("secret-resource"), "redis1:6379 is gone", null, true);
+		}
+
+		@GetMapping("/timeout")
+		public String timeout() {
+			throw RetryEvidence.undoneByRollback(new QueryTimeoutException("Cannot fence secret-resource"));
+		}
+
 		@GetMapping("/lost")
 		public String lost() {
 			throw new LockLostException(List.of("secret-resource"), "redis1:6379 is gone", null);
@@ -83,6 +95,12 @@ class LockErrorAdviceTests {
 				.andExpect(status().isServiceUnavailable())
 				.andExpect(header().string("Retry-After", "1"))
 				.andExpect(content().string(not(containsString("node"))));
+			for (String path : List.of("/rolled-back", "/timeout")) {
+				mvc.perform(get(path))
+					.andExpect(status().isServiceUnavailable())
+					.andExpect(header().string("Retry-After", "1"))
+					.andExpect(content().string(not(containsString("secret"))));
+			}
 			mvc.perform(get("/lost"))
 				.andExpect(status().isInternalServerError())
 				.andExpect(header().doesNotExist("Retry-After"))

@@ -16,13 +16,14 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.internal.aop.cron.CronExecution;
-import io.github.redlock.internal.core.event.LockObservation.Work;
 import io.github.redlock.internal.core.event.LockObservation;
+import io.github.redlock.internal.core.event.LockObservation.Work;
 import io.github.redlock.internal.scope.CriticalSection;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockClaim;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.scope.LossWatch;
+import io.github.redlock.internal.scope.RetryEvidence;
 import io.github.redlock.internal.scope.ScopeStack;
 import io.github.redlock.internal.transaction.reactive.GuardedReactiveTransaction;
 import io.github.redlock.internal.transaction.reactive.KeptLocks;
@@ -221,6 +222,10 @@ public final class ReactiveSection {
 
 	private Publisher<Object> recover(Throwable error) {
 		if (!(error instanceof LockNotAcquiredException notAcquired) || this.section.unacquiredClaim() < 0) {
+			if (this.transaction != null) {
+				// The caller's transaction can still commit what the method has written.
+				RetryEvidence.forbidRetry(error);
+			}
 			return exit(error);
 		}
 		return cancelable(() -> {

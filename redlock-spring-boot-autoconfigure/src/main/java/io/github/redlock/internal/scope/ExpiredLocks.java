@@ -87,7 +87,8 @@ final class ExpiredLocks {
 		synchronized (this.losses) {
 			this.losses.stream().map(Loss::of).filter(filter).findFirst().ifPresent((loss) -> {
 				this.losses.remove(loss.toList());
-				throw new LockLostException(List.of(loss.resource), loss.message, null, loss.rolledBack.get());
+				throw RetryEvidence.undoneByRollback(
+						new LockLostException(List.of(loss.resource), loss.message, null, loss.rolledBack.get()));
 			});
 		}
 	}

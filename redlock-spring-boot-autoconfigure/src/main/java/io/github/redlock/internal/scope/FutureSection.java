@@ -79,7 +79,13 @@ public final class FutureSection<T extends @Nullable Object> {
 			}
 			CompletionStage<T> stage = (failure == null) ? invoke(work)
 					: fallback.apply((LockNotAcquiredException) Futures.cause(failure));
-			stage.whenComplete((value, error) -> complete(ended, value, error));
+			stage.whenComplete((value, error) -> {
+				if (error != null && failure == null) {
+					// The future's transactions have not seen the lock.
+					RetryEvidence.forbidRetry(error);
+				}
+				complete(ended, value, error);
+			});
 			if (stage instanceof Future<?> future) {
 				cancelWithWork(future);
 			}

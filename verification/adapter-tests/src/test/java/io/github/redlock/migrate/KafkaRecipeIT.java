@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
-import io.github.redlock.RedlockException;
+import io.github.redlock.SafeToRetry;
 import io.github.redlock.support.RedisServer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -55,12 +55,8 @@ class KafkaRecipeIT extends AbstractMigrationIT {
 	DefaultErrorHandler kafkaErrorHandler() {
 		BackOff forever = new FixedBackOff(200, FixedBackOff.UNLIMITED_ATTEMPTS);
 		DefaultErrorHandler handler = new DefaultErrorHandler();
-		handler.setBackOffFunction((record, error) -> isLockFailure(error) ? forever : null);
+		handler.setBackOffFunction((record, error) -> SafeToRetry.after(error) ? forever : null);
 		return handler;
-	}
-
-	private static boolean isLockFailure(Throwable error) {
-		return error != null && (error instanceof RedlockException || isLockFailure(error.getCause()));
 	}
 
 	@ParameterizedTest

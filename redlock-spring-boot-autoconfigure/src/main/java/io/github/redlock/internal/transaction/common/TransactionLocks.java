@@ -13,6 +13,7 @@ import java.util.Map;
 import io.github.redlock.LockLostException;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.RetryEvidence;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,8 +94,8 @@ public final class TransactionLocks {
 				if (!committed) {
 					scopes.forEach((each) -> each.locks().forEach(DefaultLockHandle::markRolledBack));
 				}
-				return new LockLostException(loss.getResources(),
-						loss.getMessage() + ". The current transaction was rolled back", loss.getCause(), !committed);
+				return RetryEvidence.undoneByRollback(new LockLostException(loss.getResources(),
+						loss.getMessage() + ". The current transaction was rolled back", loss.getCause(), !committed));
 			}
 		}
 		return null;

@@ -8,6 +8,7 @@ package io.github.redlock.internal.transaction.fencing;
 import io.github.redlock.internal.core.options.MessageValues;
 import io.github.redlock.internal.scope.DefaultLockHandle;
 import io.github.redlock.internal.scope.LockClaim;
+import io.github.redlock.internal.scope.RetryEvidence;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.CannotAcquireLockException;
@@ -28,11 +29,13 @@ public final class FencingErrors {
 	}
 
 	static RuntimeException staleSnapshot(DefaultLockHandle lock, @Nullable Throwable cause) {
-		return new OptimisticLockingFailureException("The snapshot of this transaction predates the last commit under"
-				+ " the lock on " + lock.resources() + ". " + STALE_SNAPSHOT_FIX + ". A retry can succeed, unless this"
-				+ " transaction made that commit in a REQUIRES_NEW method: each retry would repeat the commit, so let that"
-				+ " method join this transaction, or take this lock with an annotated REQUIRES_NEW method too. "
-				+ LockClaim.NO_DATA_ADVICE, cause);
+		return RetryEvidence.undoneByRollback(new OptimisticLockingFailureException(
+				"The snapshot of this transaction predates the last commit under" + " the lock on " + lock.resources()
+						+ ". " + STALE_SNAPSHOT_FIX + ". A retry can succeed, unless this"
+						+ " transaction made that commit in a REQUIRES_NEW method: each retry would repeat the commit, so let that"
+						+ " method join this transaction, or take this lock with an annotated REQUIRES_NEW method too. "
+						+ LockClaim.NO_DATA_ADVICE,
+				cause));
 	}
 
 	/** See {@link FencingTable#checkAgain}. */
@@ -40,7 +43,8 @@ public final class FencingErrors {
 		String reason = "it was acquired before the lost fencing table was created again, so the token of a later"
 				+ " holder may be gone. If a new lock fails too, check the clocks";
 		lock.lose(reason, null);
-		return new OptimisticLockingFailureException("Cannot fence " + lock.resources() + ": " + reason, cause);
+		return RetryEvidence.undoneByRollback(
+				new OptimisticLockingFailureException("Cannot fence " + lock.resources() + ": " + reason, cause));
 	}
 
 	static String waitTimedOut(DefaultLockHandle lock) {

@@ -8,6 +8,7 @@ package io.github.redlock.internal.transaction.fencing;
 import java.sql.SQLException;
 import java.util.stream.Stream;
 
+import io.github.redlock.internal.scope.RetryEvidence;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.CannotAcquireLockException;
@@ -50,12 +51,12 @@ public final class MySqlRemedies {
 	static RuntimeException forRowWait(RuntimeException failure) {
 		SQLException error = SqlErrors.find(failure);
 		if (error != null && error.getErrorCode() == DEADLOCK) {
-			return new CannotAcquireLockException(
+			return RetryEvidence.undoneByRollback(new CannotAcquireLockException(
 					"The transaction was rolled back after a deadlock on the fencing table,"
 							+ " and can be retried. At REPEATABLE READ, transactions that each lock many new resources can deadlock"
 							+ " on the gaps between its rows. Use READ COMMITTED for them, and read the protected data only under"
 							+ " its lock",
-					error);
+					error));
 		}
 		return failure;
 	}

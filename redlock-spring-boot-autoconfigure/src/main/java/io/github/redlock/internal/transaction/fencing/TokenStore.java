@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 
 import io.github.redlock.internal.core.event.RedlockObserver.Fencing;
 import io.github.redlock.internal.scope.DefaultLockHandle;
+import io.github.redlock.internal.scope.RetryEvidence;
 import io.github.redlock.internal.transaction.fencing.FencingTable.Locked;
 import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
 import org.jspecify.annotations.Nullable;
@@ -164,10 +165,12 @@ final class TokenStore {
 			if (table.dialect().isLockTimeout(error)) {
 				// Spring 7.1 throws this type for a lock timeout with Connector/J, and
 				// applications retry it. Use it for MariaDB's driver and PostgreSQL too.
-				throw new CannotAcquireLockException(FencingErrors.waitTimedOut(lock), ex.getCause());
+				throw RetryEvidence
+					.undoneByRollback(new CannotAcquireLockException(FencingErrors.waitTimedOut(lock), ex.getCause()));
 			}
 			if (timeout != null && SqlErrors.isTimeout(SqlErrors.find(ex))) {
-				throw new QueryTimeoutException(FencingErrors.waitTimedOut(lock), ex.getCause());
+				throw RetryEvidence
+					.undoneByRollback(new QueryTimeoutException(FencingErrors.waitTimedOut(lock), ex.getCause()));
 			}
 			throw MySqlRemedies.forRowWait(ex);
 		}

@@ -1,0 +1,170 @@
+/*
+ * Copyright 2026 the original author or authors.
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+package io.github.redlock.internal.scope;
+
+import java.lang.reflect.Method;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.WeakHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.github.redlock.LockLostException;
+import io.github.redlock.LockNotAcquiredException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the reasons against retrying after one of the library's exceptions.
+ * <p>
+ * The exception alone cannot tell. Suppose that a locked method commits a transaction,
+ * and then calls another whose lock is unavailable. The inner call has done nothing, but
+ * a retry of the outer one would commit twice. Or suppose that the application wraps the
+ * exception in a checked one, for which Spring commits. Each reason is therefore a flag
+ * of a lock or a transaction, which is read only when the application asks.
+ * <p>
+ * Flags are added where the exception is created, and whenever it leaves locked work.
+ * They are kept beside the exception, because most of its types belong to Spring. This
+ * class is thread-safe.
+ */
+public final class RetryEvidence {
+
+	/** A value must not refer to a lock, which can refer to the exception. */
+	private static final Map<Throwable, RetryEvidence> BY_FAILURE = Collections.synchronizedMap(new WeakHashMap<>());
+
+	/** Ends the search in a chain of causes that is a cycle. */
+	private static final int MAX_CAUSES = 100;
+
+	private final long threadId = Thread.currentThread().threadId();
+
+	/** The reasons that lie in the failed work. */
+	private final List<AtomicBoolean> ofWork = new CopyOnWriteArrayList<>();
+
+	/** The reasons that lie in the lock and the transaction around the failure. */
+	private final List<AtomicBoolean> ofCallers = new CopyOnWriteArrayList<>();
+
+	/** The annotated method that the exception has left most recently. */
+	private volatile @Nullable Method method;
+
+	private RetryEvidence() {
+	}
+
+	/** Record the circumstances of a failed acquisition, and return its exception. */
+	public static LockNotAcquiredException notAcquired(LockNotAcquiredException failure) {
+		if (OpenTransaction.innermost() != null || !BoundScopes.ofCurrentThread().isEmpty()) {
+			of(failure).addCallers();
+		}
+		return failure;
+	}
+
+	/**
+	 * Record that a failure leaves nothing behind if the current transaction rolls back,
+	 * and return that failure.
+	 */
+	public static <X extends RuntimeException> X undoneByRollback(X failure) {
+		RetryEvidence evidence = of(failure);
+		evidence.addCallers();
+		evidence.addCurrentTransaction();
+		return failure;
+	}
+
+	private static RetryEvidence of(Throwable failure) {
+		return BY_FAILURE.computeIfAbsent(failure, (_) -> new RetryEvidence());
+	}
+
+	/** The outermost lock and transaction also see the commits of the inner ones. */
+	private void addCallers() {
+		BoundScopes.ofCurrentThread()
+			.outermostFirst()
+			.filter((scope) -> scope.expiry() != Expiry.LEASE_ENDED)
+			.findFirst()
+			.ifPresent((scope) -> this.ofCallers.add(scope.handle().mayHaveCommitted));
+		OpenTransaction transaction = OpenTransaction.innermost();
+		if (transaction != null) {
+			this.ofCallers.add(transaction.mayHaveCommitted);
+		}
+	}
+
+	/** A retry inside that transaction would find the writes of the failed attempt. */
+	private void addCurrentTransaction() {
+		OpenTransaction transaction = OpenTransaction.innermost();
+		if (transaction != null) {
+			this.ofWork.add(transaction.open);
+		}
+	}
+
+	/**
+	 * Record that an exception leaves work that has run on the current thread. If it
+	 * comes from another thread, that thread may have committed without seeing the lock.
+	 */
+	static void leavesBlockingWork(Throwable failure, List<LockScope> scopes) {
+		findCause(failure).map(BY_FAILURE::get)
+			.filter((evidence) -> evidence.threadId == Thread.currentThread().threadId())
+			.ifPresentOrElse((evidence) -> {
+				if (scopes.stream().noneMatch((scope) -> scope.claim().suspendsTransaction())) {
+					evidence.addCurrentTransaction();
+				}
+			}, () -> forbidRetry(failure));
+	}
+
+	/** Record that an exception leaves the work of a scope. */
+	static void leaves(Throwable failure, LockScope scope) {
+		findCause(failure).ifPresent((cause) -> of(cause).ofWork.add(scope.handle().mayHaveCommitted));
+	}
+
+	/** Record that an exception leaves an annotated method. */
+	public static void leaves(Throwable failure, Method method) {
+		findCause(failure).map(BY_FAILURE::get).ifPresent((evidence) -> evidence.method = method);
+	}
+
+	/** Record that an exception leaves work whose commits the library cannot see. */
+	public static void forbidRetry(Throwable failure) {
+		findCause(failure).ifPresent((cause) -> of(cause).ofWork.add(new AtomicBoolean(true)));
+	}
+
+	/**
+	 * Return whether a retry is known to repeat no committed work.
+	 * @param retried the method that would be repeated, if it is known
+	 */
+	public static boolean permitsRetry(Throwable failure, @Nullable Method retried) {
+		Throwable cause = findCause(failure).orElse(null);
+		if (cause == null || (cause instanceof LockLostException loss && (!loss.isRolledBack() || isUnderLostLock()))) {
+			return false;
+		}
+		RetryEvidence evidence = BY_FAILURE.get(cause);
+		if (evidence == null) {
+			return true;
+		}
+		boolean repeatsCallers = retried == null || !retried.equals(evidence.method);
+		return evidence.ofWork.stream().noneMatch(AtomicBoolean::get)
+				&& !(repeatsCallers && evidence.ofCallers.stream().anyMatch(AtomicBoolean::get));
+	}
+
+	/** Under a lost lock, each retry would be rolled back too. */
+	private static boolean isUnderLostLock() {
+		return BoundScopes.ofCurrentThread()
+			.innermostFirst()
+			.anyMatch((scope) -> scope.claim().guardsCommit() && scope.expiry() != Expiry.LEASE_ENDED
+					&& !scope.handle().isValid());
+	}
+
+	/**
+	 * Return the outermost of the library's exceptions, which knows the most. An
+	 * {@code Error} is not searched, because it may be a stack overflow.
+	 */
+	private static Optional<Throwable> findCause(Throwable failure) {
+		Throwable cause = failure;
+		for (int i = 0; i < MAX_CAUSES && cause instanceof Exception; i++, cause = cause.getCause()) {
+			if (cause instanceof LockNotAcquiredException || cause instanceof LockLostException
+					|| BY_FAILURE.containsKey(cause)) {
+				return Optional.of(cause);
+			}
+		}
+		return Optional.empty();
+	}
+
+}
