@@ -16,6 +16,7 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.internal.aop.cron.CronExecution;
+import io.github.redlock.internal.client.DeferredResults;
 import io.github.redlock.internal.core.event.LockObservation;
 import io.github.redlock.internal.core.event.LockObservation.Work;
 import io.github.redlock.internal.scope.CriticalSection;
@@ -138,9 +139,9 @@ public final class ReactiveSection {
 		Class<?> type = method.getReturnType();
 		if (KotlinDetector.isSuspendingFunction(method)) {
 			String result = new MethodParameter(method, -1).getParameterType().getName();
-			type = result.equals(ResultKind.COROUTINE_FLOW) ? Flux.class : Mono.class;
+			type = result.equals(DeferredResults.COROUTINE_FLOW) ? Flux.class : Mono.class;
 		}
-		return Objects.requireNonNull(ResultKind.adapter(type), "No reactive adapter for the return type");
+		return Objects.requireNonNull(DeferredResults.adapter(type), "No reactive adapter for the return type");
 	}
 
 	private Publisher<Object> publisher() {

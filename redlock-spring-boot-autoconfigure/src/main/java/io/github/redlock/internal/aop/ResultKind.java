@@ -12,18 +12,14 @@ import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Flow;
-import java.util.concurrent.Future;
 import java.util.stream.BaseStream;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.aop.key.MethodDescription;
-import org.jspecify.annotations.Nullable;
+import io.github.redlock.internal.client.DeferredResults;
 
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapter;
-import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
@@ -53,8 +49,6 @@ public enum ResultKind {
 	 */
 	PUBLISHER;
 
-	static final String COROUTINE_FLOW = "kotlinx.coroutines.flow.Flow";
-
 	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.publisher.Flux",
 			ResultKind.class.getClassLoader());
 
@@ -67,10 +61,6 @@ public enum ResultKind {
 			"org.springframework.web.context.request.async.WebAsyncTask",
 			"org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
 			"org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
-
-	/** Publisher types that Spring can only adapt with additional libraries. */
-	private static final List<String> PUBLISHERS = List.of(Flow.Publisher.class.getName(),
-			"org.reactivestreams.Publisher", COROUTINE_FLOW, "kotlinx.coroutines.Deferred");
 
 	/**
 	 * The packages of the publisher types that propagate the Reactor context.
@@ -99,7 +89,7 @@ public enum ResultKind {
 		checkNestedTypes(method, targetClass);
 		MethodDescription description = new MethodDescription(method);
 		Class<?> type = method.getReturnType();
-		ReactiveAdapter adapter = adapter(type);
+		ReactiveAdapter adapter = DeferredResults.adapter(type);
 		if (KotlinDetector.isSuspendingFunction(method)) {
 			if (!ClassUtils.isPresent("kotlinx.coroutines.reactor.MonoKt", ResultKind.class.getClassLoader())) {
 				throw description.unsupported(
@@ -108,14 +98,14 @@ public enum ResultKind {
 			}
 			return PUBLISHER;
 		}
-		if (isFuture(type)) {
+		if (DeferredResults.isFuture(type)) {
 			if (!type.isAssignableFrom(CompletableFuture.class)) {
 				throw description.unsupported("the future type " + type.getName() + " is not supported",
 						"Change the return type to CompletableFuture");
 			}
 			return isAsync(method, targetClass) ? ASYNC : FUTURE;
 		}
-		if (adapter != null || isAssignableToAny(PUBLISHERS, type)) {
+		if (DeferredResults.isPublisher(type)) {
 			if (adapter == null || !REACTOR) {
 				throw description.unsupported(
 						"the return type " + type.getSimpleName() + " requires Reactor and a reactive adapter",
@@ -127,7 +117,7 @@ public enum ResultKind {
 			}
 			return PUBLISHER;
 		}
-		if (Callable.class.isAssignableFrom(type) || isAssignableToAny(UNFINISHED, type)) {
+		if (Callable.class.isAssignableFrom(type) || DeferredResults.isAssignableToAny(UNFINISHED, type)) {
 			throw description.unsupported(
 					"the returned " + type.getSimpleName() + " may continue to run after the lock is released",
 					"Return a computed value or a CompletableFuture, or lock the code that does the work");
@@ -151,8 +141,9 @@ public enum ResultKind {
 		ResolvableType result = resultType(method, targetClass);
 		// Spring wraps the result of a suspending function in a Mono, unless it is a
 		// flow.
-		Stream<ResolvableType> nestedTypes = (suspending && !result.toClass().getName().equals(COROUTINE_FLOW))
-				? Stream.of(result) : Stream.of(result.getGenerics());
+		Stream<ResolvableType> nestedTypes = (suspending
+				&& !result.toClass().getName().equals(DeferredResults.COROUTINE_FLOW)) ? Stream.of(result)
+						: Stream.of(result.getGenerics());
 		nestedTypes.flatMap((type) -> unfinishedTypes(type, new HashSet<>())).findFirst().ifPresent((type) -> {
 			throw new MethodDescription(method).unsupported(
 					"its result contains a " + type.getName()
@@ -189,41 +180,11 @@ public enum ResultKind {
 		if (!visited.add(List.of(type.getType(), resolved))) {
 			return Stream.empty();
 		}
-		if (isFuture(resolved) || adapter(resolved) != null || isAssignableToAny(PUBLISHERS, resolved)
-				|| isAssignableToAny(UNFINISHED, resolved)) {
+		if (DeferredResults.isFuture(resolved) || DeferredResults.isPublisher(resolved)
+				|| DeferredResults.isAssignableToAny(UNFINISHED, resolved)) {
 			return Stream.of(resolved);
 		}
 		return Stream.of(type.getGenerics()).flatMap((generic) -> unfinishedTypes(generic, visited));
-	}
-
-	private static boolean isFuture(Class<?> type) {
-		return Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type);
-	}
-
-	/**
-	 * Return whether a type is assignable to any of the named types. The named types may
-	 * be absent, and are not loaded, because a search of the whole classpath is slow.
-	 */
-	private static boolean isAssignableToAny(List<String> typeNames, @Nullable Class<?> type) {
-		return type != null && (typeNames.contains(type.getName()) || isAssignableToAny(typeNames, type.getSuperclass())
-				|| Stream.of(type.getInterfaces()).anyMatch((each) -> isAssignableToAny(typeNames, each)));
-	}
-
-	/**
-	 * Return the reactive adapter for a type, or {@code null} if there is none.
-	 */
-	static @Nullable ReactiveAdapter adapter(Class<?> type) {
-		return ReactiveAdapterRegistry.getSharedInstance().getAdapter(type);
-	}
-
-	/**
-	 * Return whether a result is a publisher or an incomplete future.
-	 */
-	static boolean isUnfinished(Object result) {
-		if (result instanceof CompletionStage<?> stage) {
-			return !stage.toCompletableFuture().isDone();
-		}
-		return (result instanceof Future<?> future) ? !future.isDone() : adapter(result.getClass()) != null;
 	}
 
 }

@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 import io.github.redlock.internal.aop.key.MethodDescription;
+import io.github.redlock.internal.client.DeferredResults;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.CollectionFactory;
@@ -61,7 +62,7 @@ record SkippedResult(Class<?> type, boolean future) {
 	}
 
 	private static @Nullable String publisherProblem(Class<?> type) {
-		ReactiveAdapter adapter = ResultKind.adapter(type);
+		ReactiveAdapter adapter = DeferredResults.adapter(type);
 		return (adapter != null && adapter.supportsEmpty()) ? null : "cannot be empty";
 	}
 
