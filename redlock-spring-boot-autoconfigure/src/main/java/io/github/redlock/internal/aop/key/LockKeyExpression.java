@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.convert.TypeDescriptor;
-import org.springframework.expression.Expression;
 import org.springframework.expression.TypedValue;
 import org.springframework.expression.common.ExpressionUtils;
 import org.springframework.expression.spel.ExpressionState;
@@ -230,7 +229,7 @@ public record LockKeyExpression(LockExpression expression, @Nullable Pattern nul
 	private static String supported(Object value, @Nullable String name) {
 		if (name == null) {
 			throw new InvalidKeyException(
-					"a " + value.getClass().getTypeName() + ", which cannot be used as a key. " + ResourceName.RULE);
+					ResourceName.describeUnsupported(value) + ", which cannot be used as a key. " + ResourceName.RULE);
 		}
 		return name;
 	}

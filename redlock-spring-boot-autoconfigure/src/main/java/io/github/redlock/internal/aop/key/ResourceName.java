@@ -101,15 +101,38 @@ public final class ResourceName {
 		RecordComponent[] components = value.getClass().getRecordComponents();
 		StringJoiner key = new StringJoiner(",");
 		for (RecordComponent component : components) {
-			Method accessor = component.getAccessor();
-			ReflectionUtils.makeAccessible(accessor);
-			String part = of(ReflectionUtils.invokeMethod(accessor, value), check);
+			String part = of(read(component, value), check);
 			if (part == null) {
 				return null;
 			}
 			key.add((components.length > 1) ? part.replace("\\", "\\\\").replace(",", "\\,") : part);
 		}
 		return key.toString();
+	}
+
+	private static @Nullable Object read(RecordComponent component, Object record) {
+		Method accessor = component.getAccessor();
+		ReflectionUtils.makeAccessible(accessor);
+		return ReflectionUtils.invokeMethod(accessor, record);
+	}
+
+	/**
+	 * Describe an unsupported value, down to the component of a record that is at fault.
+	 */
+	static String describeUnsupported(@Nullable Object value) {
+		if (value == null) {
+			return "null";
+		}
+		String type = "a " + value.getClass().getTypeName();
+		if (value instanceof Record) {
+			for (RecordComponent component : value.getClass().getRecordComponents()) {
+				Object part = read(component, value);
+				if (of(part) == null) {
+					return type + " whose component '" + component.getName() + "' is " + describeUnsupported(part);
+				}
+			}
+		}
+		return type;
 	}
 
 	private static boolean isTime(Object value) {

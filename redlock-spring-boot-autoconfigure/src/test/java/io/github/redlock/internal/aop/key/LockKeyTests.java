@@ -198,6 +198,17 @@ class LockKeyTests {
 		});
 	}
 
+	@Test
+	void namesUnsupportedComponentOfRecord() {
+		with(Keys.class, (bean) -> {
+			assertThatIllegalArgumentException().isThrownBy(() -> bean.alone(new Id(new Pair("a", null))))
+				.withMessageMatching(
+						".*Id whose component '\\w+' is a \\S+Pair whose component 'second' is null, which cannot.*");
+			assertThatIllegalArgumentException().isThrownBy(() -> bean.alone(new Pair(new Object(), "b")))
+				.withMessageContaining("component 'first' is a java.lang.Object");
+		});
+	}
+
 	static Stream<Object> unsupportedValues() {
 		Supplier<String> lambda = () -> "text";
 		return Stream.of(new Order("1"), new Line(1, new Order("1")), List.of(new Order("1")), List.of(new byte[1]),
