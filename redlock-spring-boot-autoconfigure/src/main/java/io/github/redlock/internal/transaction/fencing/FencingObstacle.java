@@ -6,6 +6,7 @@
 package io.github.redlock.internal.transaction.fencing;
 
 import java.sql.SQLException;
+import java.util.Objects;
 
 import javax.sql.DataSource;
 
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /** The reason why a {@link FencingTable} cannot be used, with its remedy. */
 public final class FencingObstacle extends RedlockConfigurationException {
@@ -154,7 +156,11 @@ public final class FencingObstacle extends RedlockConfigurationException {
 
 	private static String firstLine(Exception failure) {
 		Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
-		return MessageValues.format(String.valueOf(root.getMessage()).lines().findFirst().orElse(""));
+		return MessageValues.format(Objects.toString(root.getMessage(), "")
+			.lines()
+			.filter(StringUtils::hasText)
+			.findFirst()
+			.orElse(root.getClass().getName()));
 	}
 
 	/** What an obstacle means for the application. */

@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.transaction.fencing;
 
+import java.net.ConnectException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -92,6 +93,12 @@ class TableOpeningTests {
 	private void awaitAttempts(int count) {
 		await().pollInterval(Duration.ofMillis(5))
 			.until(() -> this.attempts.size() == count && this.attempts.stream().noneMatch(Thread::isAlive));
+	}
+
+	@Test
+	void namesTypeOfCauseWithoutMessage() {
+		assertThat(FencingObstacle.unreachable(new SQLException("Failed", new ConnectException())))
+			.hasMessageContaining("fencing table: java.net.ConnectException.");
 	}
 
 	@Test
