@@ -22,8 +22,10 @@ import java.util.OptionalLong;
  * @param name the name of the node set
  * @param quorum the number of nodes required for a quorum
  * @param nodes the nodes, in configuration order
- * @param held the locks that this instance holds, oldest first
- * @param waiting the acquisitions in progress, oldest first
+ * @param held the locks that this instance holds, and those that have ended before their
+ * work or transaction, oldest first
+ * @param waiting the holders that wait for a row of the fencing table, and then the
+ * acquisitions in progress, each oldest first
  * @param membership the result of comparing the node list with the node lists of other
  * running instances
  * @param elections the leader elections that have been started and not closed
@@ -94,7 +96,7 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 	}
 
 	/**
-	 * A lock that this instance holds.
+	 * A lock that this instance holds or still uses.
 	 *
 	 * @param resources the locked resources
 	 * @param name the name attribute of the annotation or the
@@ -103,22 +105,56 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 	 * @param remainingValidity the time until the lock expires unless it is extended
 	 * @param extensions the number of extensions
 	 * @param fencingToken the fencing token, if the lock has one
-	 * @param thread the name of the thread that requested the lock
+	 * @param thread the name of the thread that requested the lock, or its ID, as in
+	 * {@code #42}, if it has no name
+	 * @param state whether the lock has ended
 	 */
 	public record LockStatus(List<String> resources, String name, Duration heldFor, Duration remainingValidity,
-			int extensions, OptionalLong fencingToken, String thread) {
+			int extensions, OptionalLong fencingToken, String thread, HolderState state) {
 	}
 
 	/**
-	 * An acquisition in progress.
+	 * The state of a lock whose work or transaction is open. Once the lock has ended,
+	 * Redis no longer shows it, but its transaction can still block the next holder.
+	 */
+	public enum HolderState {
+
+		/** The lock is held. */
+		HELD,
+
+		/**
+		 * The lock was lost, for example to its maximum hold time or a forced release.
+		 */
+		LOST,
+
+		/** The lock was released through its handle. */
+		RELEASED
+
+	}
+
+	/** What a caller waits for. */
+	public enum WaitTarget {
+
+		/** The caller does not have the lock yet. */
+		LOCK,
+
+		/** The caller has the lock, and waits for its row of the fencing table. */
+		FENCING_ROW
+
+	}
+
+	/**
+	 * A waiting caller.
 	 *
 	 * @param resources the requested resources
 	 * @param name the name attribute of the annotation or the
 	 * {@linkplain LockOptions#label() label}, or an empty string
-	 * @param waitingFor the time since the lock was requested
-	 * @param thread the name of the thread that requested the lock
+	 * @param waitingFor the time since the lock or the row was requested
+	 * @param thread the name of the thread that requested the lock, or its ID
+	 * @param target what the caller waits for
 	 */
-	public record WaiterStatus(List<String> resources, String name, Duration waitingFor, String thread) {
+	public record WaiterStatus(List<String> resources, String name, Duration waitingFor, String thread,
+			WaitTarget target) {
 	}
 
 	/**

@@ -22,7 +22,9 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockException;
 import io.github.redlock.RedlockStatus;
 import io.github.redlock.RedlockStatus.ElectionStatus;
+import io.github.redlock.RedlockStatus.HolderState;
 import io.github.redlock.RedlockStatus.LockStatus;
+import io.github.redlock.RedlockStatus.WaitTarget;
 import io.github.redlock.RedlockStatus.WaiterStatus;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.Proxies;
@@ -225,8 +227,8 @@ public sealed class RedlockEndpoint {
 	 * @param nextChange whether the node list may be changed now
 	 * @param nextChangeBlockedBy the reason why a change is blocked, or {@code null}
 	 * @param nodes the details of each node, by name
-	 * @param held the locks that this instance holds
-	 * @param waiting the acquisitions in progress in this instance
+	 * @param held the locks that this instance holds or still uses
+	 * @param waiting the waiting callers of this instance
 	 * @param elections the leader elections of this instance
 	 */
 	public record SetDescription(String hint, int quorum, int availableNodes, @Nullable String conflict,
@@ -248,7 +250,7 @@ public sealed class RedlockEndpoint {
 	}
 
 	/**
-	 * A lock that this instance holds.
+	 * A lock that this instance holds or still uses.
 	 *
 	 * @param resources the locked resources
 	 * @param name the lock name, or an empty string
@@ -257,31 +259,35 @@ public sealed class RedlockEndpoint {
 	 * @param extensions the number of extensions
 	 * @param fencingToken the fencing token, or {@code null}
 	 * @param thread the name of the thread that requested the lock
+	 * @param state whether the lock has ended
 	 */
 	public record LockDescription(List<String> resources, String name, long heldForMillis, long remainingMillis,
-			int extensions, @Nullable Long fencingToken, String thread) {
+			int extensions, @Nullable Long fencingToken, String thread, HolderState state) {
 
 		static LockDescription of(LockStatus lock) {
 			return new LockDescription(lock.resources(), lock.name(), lock.heldFor().toMillis(),
 					lock.remainingValidity().toMillis(), lock.extensions(),
-					lock.fencingToken().isPresent() ? lock.fencingToken().getAsLong() : null, lock.thread());
+					lock.fencingToken().isPresent() ? lock.fencingToken().getAsLong() : null, lock.thread(),
+					lock.state());
 		}
 
 	}
 
 	/**
-	 * An acquisition in progress.
+	 * A waiting caller.
 	 *
 	 * @param resources the requested resources
 	 * @param name the lock name, or an empty string
-	 * @param waitingForMillis the time since the lock was requested
+	 * @param waitingForMillis the time since the lock or the row was requested
 	 * @param thread the name of the thread that requested the lock
+	 * @param target what the caller waits for
 	 */
-	public record WaiterDescription(List<String> resources, String name, long waitingForMillis, String thread) {
+	public record WaiterDescription(List<String> resources, String name, long waitingForMillis, String thread,
+			WaitTarget target) {
 
 		static WaiterDescription of(WaiterStatus waiter) {
 			return new WaiterDescription(waiter.resources(), waiter.name(), waiter.waitingFor().toMillis(),
-					waiter.thread());
+					waiter.thread(), waiter.target());
 		}
 
 	}

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
+import io.github.redlock.RedlockStatus.HolderState;
+import io.github.redlock.RedlockStatus.WaitTarget;
 import io.github.redlock.actuate.RedlockEndpoint.KeyDescription;
 import io.github.redlock.actuate.RedlockEndpoint.KeyState;
 import io.github.redlock.actuate.RedlockEndpoint.LockDescription;
@@ -104,8 +106,9 @@ class RedlockEndpointTests {
 		assertThat(set.quorum()).isEqualTo(2);
 		assertThat(set.availableNodes()).isEqualTo(3);
 		assertThat(set.held()).containsExactly(new LockDescription(List.of("a"), "pay", 3000,
-				lock.remainingValidity().toMillis(), 0, lock.fencingToken(), thread));
-		assertThat(set.waiting()).containsExactly(new WaiterDescription(List.of("a"), "refund", 2000, thread));
+				lock.remainingValidity().toMillis(), 0, lock.fencingToken(), thread, HolderState.HELD));
+		assertThat(set.waiting())
+			.containsExactly(new WaiterDescription(List.of("a"), "refund", 2000, thread, WaitTarget.LOCK));
 	}
 
 	@Test

@@ -74,6 +74,10 @@ class TroubleshootingPageTests {
 	@CsvSource(delimiter = '|', textBlock = """
 			troubleshooting | cannot be locked, because a Redis key of that name has no expiry
 			troubleshooting | Lost the lock
+			troubleshooting | The lock is free, but calls time out
+			troubleshooting | Failed to fence a transaction
+			../guide/fencing | An outdated snapshot
+			../guide/fencing | predates the last commit
 			troubleshooting | The node set
 			troubleshooting | could not verify
 			troubleshooting | the bean uses a JDK proxy, and none of its interfaces declares the method

@@ -76,7 +76,7 @@ class FencingRowWaitIT {
 						(status) -> this.context.getBean(JdbcTemplate.class).update("UPDATE item SET sold = 9")))))
 					.failsWithin(TIMEOUT)
 					.withThrowableThat()
-					.withMessageContainingAll("former holder's transaction may still be open", "gap lock");
+					.withMessageContainingAll("former holder's transaction may still be open", "resource_key");
 				former.rollback();
 			}
 			assertThat(sold()).isOne();
@@ -97,7 +97,7 @@ class FencingRowWaitIT {
 				Runnable sale = form.equals("annotation") ? () -> stock.locked(stock::sell) : () -> stock
 					.lockedWithoutTransaction(() -> template.executeWithoutResult((status) -> stock.sell()));
 				assertThatExceptionOfType(CannotAcquireLockException.class).isThrownBy(sale::run)
-					.withMessageContainingAll("former holder's transaction may still be open", "gap lock");
+					.withMessageContainingAll("former holder's transaction may still be open", "resource_key");
 				former.rollback();
 				sale.run();
 			}

@@ -99,8 +99,8 @@ class FencingTableStartupIT {
 				.run("a", (lock) -> runTwoTransactions(context.getBean(PlatformTransactionManager.class)));
 			assertThat(new JdbcTemplate(context.getBean(DataSource.class)).queryForList("SELECT * FROM " + name))
 				.hasSize(1);
-		}))).anyMatch((line) -> line
-			.matches(".*are fenced in the table (PUBLIC\\.)?" + name + ", but no statement outside a transaction is"));
+		}))).anyMatch((line) -> line.matches(".*are fenced in the table (PUBLIC\\.)?" + name
+				+ "\\. Statements outside a transaction are not fenced"));
 	}
 
 	@ParameterizedTest

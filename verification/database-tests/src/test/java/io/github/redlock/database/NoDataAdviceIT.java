@@ -71,7 +71,7 @@ class NoDataAdviceIT {
 		@Test
 		void lockCanFollowOutdatedSnapshot() {
 			sellAsRival();
-			assertAdviceHelps((options) -> {
+			assertAdviceHelps("An outdated snapshot", (options) -> {
 				outdateSnapshot();
 				this.redlock.run("item", options, (lock) -> stock().read());
 			});
@@ -84,7 +84,7 @@ class NoDataAdviceIT {
 			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(() -> inTransaction(() -> {
 				outdateSnapshot();
 				sale.run();
-			})).withMessageContaining("NOT_SUPPORTED");
+			})).withMessageContaining("An outdated snapshot");
 			assertThat(sold()).isEqualTo(2);
 			inTransaction(() -> {
 				outdateSnapshot();
@@ -99,8 +99,12 @@ class NoDataAdviceIT {
 		}
 
 		private void assertAdviceHelps(Consumer<LockOptions> work) {
+			assertAdviceHelps(LockClaim.NO_DATA_ADVICE, work);
+		}
+
+		private void assertAdviceHelps(String advice, Consumer<LockOptions> work) {
 			assertThatRuntimeException().isThrownBy(() -> inTransaction(() -> work.accept(DEFAULTS)))
-				.withMessageContaining(LockClaim.NO_DATA_ADVICE);
+				.withMessageContaining(advice);
 			assertThat(LogCapture.during(() -> inTransaction(() -> work.accept(NO_DATA)))).isEmpty();
 			assertThat(audit()).containsExactly("committed");
 		}

@@ -204,11 +204,12 @@ class SafeToRetryIT {
 
 		@Test
 		void permitsRetryOfOutdatedEntity() {
-			Throwable failure = catchThrowable(() -> stock().transaction(() -> {
-				item();
-				this.admin.update("UPDATE item SET sold = 5");
-				stock().locked(() -> item().sold++);
-			}));
+			Throwable failure = catchThrowable(() -> transaction(
+					(template) -> template.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED), () -> {
+						item();
+						this.admin.update("UPDATE item SET sold = 5");
+						stock().locked(() -> item().sold++);
+					}));
 			assertThat(failure).isInstanceOf(OptimisticLockingFailureException.class).matches(SafeToRetry::after);
 			assertThat(sold()).isEqualTo(5);
 		}

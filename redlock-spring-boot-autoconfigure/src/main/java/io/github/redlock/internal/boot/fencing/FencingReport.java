@@ -48,8 +48,8 @@ record FencingReport(Set<String> checked, Map<String, ManagedDatabase> databases
 		}
 		FencingTable table = database.openedTable();
 		if (table != null) {
-			return new Status(Level.INFO,
-					"are fenced in the table " + table.description() + ", but no statement outside a transaction is");
+			return new Status(Level.INFO, "are fenced in the table " + table.description()
+					+ ". Statements outside a transaction are not fenced");
 		}
 		if (delay != null) {
 			return new Status(Level.WARN, "fail until the fencing table can be opened. " + delay.getLocalizedMessage());

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallerContext implements Executor {
 
-	public final String threadName = Thread.currentThread().getName();
+	public final String threadName = nameOf(Thread.currentThread());
 
 	private final long threadId = Thread.currentThread().threadId();
 
@@ -26,6 +26,11 @@ public final class CallerContext implements Executor {
 
 	public CallerContext(Executor callbacks) {
 		this.callbacks = callbacks;
+	}
+
+	/** Return a thread's name or, as a thread dump does for a virtual thread, its ID. */
+	public static String nameOf(Thread thread) {
+		return thread.getName().isEmpty() ? "#" + thread.threadId() : thread.getName();
 	}
 
 	/** Return whether the current thread is the one that requested the lock. */

@@ -7,8 +7,10 @@ package io.github.redlock.internal.core.lock;
 
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +22,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.RedlockStatus.LockStatus;
@@ -52,6 +55,9 @@ public final class ActiveLocks {
 	private final Map<Waiter, Long> waiting = new ConcurrentHashMap<>();
 
 	private final Map<Holder, Long> held = new ConcurrentHashMap<>();
+
+	/** The locks that have ended, but whose work or transaction has not. */
+	private final Map<Holder, Long> lingering = new ConcurrentHashMap<>();
 
 	private final Watcher idle = new Watcher(() -> isEmpty(this.waiting) && isEmpty(this.held));
 
@@ -116,8 +122,32 @@ public final class ActiveLocks {
 	}
 
 	void ended(Holder lock) {
-		this.held.remove(lock);
+		Long position = this.held.remove(lock);
+		if (position != null && lock.use().isInUse()) {
+			this.lingering.put(lock, position);
+			// The use can have ended in the meantime, without finding the entry.
+			if (!lock.use().isInUse()) {
+				unused(lock);
+			}
+		}
 		checkIdle();
+	}
+
+	void unused(Holder lock) {
+		this.lingering.remove(lock);
+	}
+
+	/** Return the locks that are held or still in use. */
+	private Map<Holder, Long> visible() {
+		Map<Holder, Long> visible = new HashMap<>(this.held);
+		visible.putAll(lingering());
+		return visible;
+	}
+
+	private Map<Holder, Long> lingering() {
+		// A thread can terminate without unlocking.
+		this.lingering.keySet().removeIf((lock) -> !lock.use().isInUse());
+		return this.lingering;
 	}
 
 	private void checkIdle() {
@@ -135,12 +165,11 @@ public final class ActiveLocks {
 	}
 
 	/**
-	 * Return for how long the oldest lock with a matching label has been held, or zero.
-	 * Leaders are ignored, because they hold their locks indefinitely.
+	 * Return for how long the oldest lock with a matching label has been held or in use,
+	 * or zero. Leaders are ignored, because they hold their locks indefinitely.
 	 */
 	public Duration longestHold(Predicate<String> label) {
-		return this.held.keySet()
-			.stream()
+		return Stream.concat(this.held.keySet().stream(), lingering().keySet().stream())
 			.filter((lock) -> !lock.isLeadership() && label.test(lock.settings().label()))
 			.map(Holder::heldFor)
 			.max(Comparator.naturalOrder())
@@ -174,11 +203,14 @@ public final class ActiveLocks {
 	}
 
 	public List<LockStatus> locks() {
-		return held().stream().map(Holder::status).toList();
+		return oldestFirst(visible()).stream().filter((lock) -> lock.rowWait().isEmpty()).map(Holder::status).toList();
 	}
 
 	public List<WaiterStatus> waiters() {
-		return waiting().stream().map(Waiter::status).toList();
+		return Stream
+			.concat(oldestFirst(visible()).stream().flatMap((lock) -> lock.rowWait().stream()),
+					waiting().stream().map(Waiter::status))
+			.toList();
 	}
 
 	/**
@@ -304,6 +336,11 @@ public final class ActiveLocks {
 		boolean isLeadership();
 
 		LockStatus status();
+
+		LockUse use();
+
+		/** Describe the holder's wait for a row of the fencing table, if any. */
+		Optional<WaiterStatus> rowWait();
 
 		LockSettings settings();
 

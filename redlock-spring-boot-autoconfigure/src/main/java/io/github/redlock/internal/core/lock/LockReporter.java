@@ -64,11 +64,24 @@ final class LockReporter {
 				(set) -> new LockExtendedEvent(set, this.id, this.resources, this.token, remaining));
 	}
 
-	void lost(LockLostException error) {
-		logger.warn("{}", error.getMessage());
+	/**
+	 * Report a loss.
+	 * @param warns whether to log it as a warning
+	 * @param unprotected whether work may have run beside that of the next holder
+	 */
+	void lost(LockLostException error, boolean warns, boolean unprotected) {
+		if (warns) {
+			logger.warn("{}", error.getMessage());
+		}
+		else {
+			logger.debug("{}", error.getMessage());
+		}
 		this.events.fire(LockLostEvent.class,
 				(set) -> new LockLostEvent(set, this.id, this.resources, this.token, error));
 		observeEnd(RedlockObserver.End.LOST);
+		if (unprotected) {
+			this.events.observe((observer) -> observer.lostUnprotected(this.name));
+		}
 	}
 
 	/**

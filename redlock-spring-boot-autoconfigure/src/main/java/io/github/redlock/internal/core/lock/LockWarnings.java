@@ -7,7 +7,6 @@ package io.github.redlock.internal.core.lock;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 
 import io.github.redlock.internal.core.concurrent.BackgroundLogger;
 import io.github.redlock.internal.core.concurrent.RecentWarnings;
@@ -29,10 +28,13 @@ public final class LockWarnings {
 
 	private final RecentWarnings blocked;
 
+	private final RecentWarnings expired;
+
 	public LockWarnings(TimeSource time) {
 		this.labels = new RecentWarnings(time::nanoTime);
 		this.unlabeled = new RecentWarnings(time::nanoTime);
 		this.blocked = new RecentWarnings(time::nanoTime);
+		this.expired = new RecentWarnings(time::nanoTime);
 	}
 
 	/**
@@ -47,6 +49,11 @@ public final class LockWarnings {
 							+ " Set 'maxHold' to limit how long the lock is renewed",
 					resources, MessageValues.format(KEPT_LEASE_DELAY));
 		}
+	}
+
+	/** Return whether to warn of a lease that was left to expire. */
+	boolean isNewExpiry(String label) {
+		return this.expired.add(label);
 	}
 
 	/** Report a key that blocks a lock for good, which a skipped call would hide. */

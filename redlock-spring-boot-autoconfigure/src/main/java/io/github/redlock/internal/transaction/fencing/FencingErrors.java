@@ -19,22 +19,15 @@ import org.springframework.dao.OptimisticLockingFailureException;
 public final class FencingErrors {
 
 	public static final String STALE_SNAPSHOT_FIX = "To avoid this failure, acquire the lock before the transaction begins and"
-			+ " write the protected data only in that transaction. If that data is read only under the lock, you can"
-			+ " instead set READ COMMITTED isolation on the method that begins the transaction. If the locked work may commit"
-			+ " by itself, and the caller writes none of its rows or entities, you can also give that work its own"
-			+ " @Transactional or TransactionTemplate, and call it from a NOT_SUPPORTED method of another bean, which takes"
-			+ " a second connection (see Fencing in the reference documentation)";
+			+ " write the protected data only in that transaction (for other fixes, see Fencing in the reference documentation,"
+			+ " section 'An outdated snapshot')";
 
 	private FencingErrors() {
 	}
 
 	static RuntimeException staleSnapshot(DefaultLockHandle lock, @Nullable Throwable cause) {
-		return RetryEvidence.undoneByRollback(new OptimisticLockingFailureException(
-				"The snapshot of this transaction predates the last commit under" + " the lock on " + lock.resources()
-						+ ". " + STALE_SNAPSHOT_FIX + ". A retry can succeed, unless this"
-						+ " transaction made that commit in a REQUIRES_NEW method: each retry would repeat the commit, so let that"
-						+ " method join this transaction, or take this lock with an annotated REQUIRES_NEW method too. "
-						+ LockClaim.NO_DATA_ADVICE,
+		return RetryEvidence.undoneByRollback(new OptimisticLockingFailureException("The snapshot of this transaction"
+				+ " predates the last commit under the lock on " + lock.resources() + ". " + STALE_SNAPSHOT_FIX,
 				cause));
 	}
 
@@ -47,12 +40,17 @@ public final class FencingErrors {
 				new OptimisticLockingFailureException("Cannot fence " + lock.resources() + ": " + reason, cause));
 	}
 
-	static String waitTimedOut(DefaultLockHandle lock) {
-		return "Cannot fence " + lock.resources() + ": the wait for its row of the fencing table timed out."
-				+ " A former holder's transaction may still be open: find out why it hangs, and let the database end"
-				+ " idle transactions. On MySQL and MariaDB, a REQUIRES_NEW transaction can also wait for a gap lock"
-				+ " of its own caller, such as a batch that keeps many locks: use READ COMMITTED for that caller, and"
-				+ " read the protected data only under its lock";
+	static String waitTimedOut(FencingDialect dialect, DefaultLockHandle lock, String key) {
+		return "Cannot fence " + lock.resources() + ": the wait for its row of the fencing table (resource_key '" + key
+				+ "') timed out. A former holder's transaction may still be open. " + switch (dialect) {
+					case POSTGRESQL -> "Find its session in pg_stat_activity, end it with pg_terminate_backend, and set"
+							+ " idle_in_transaction_session_timeout";
+					case MYSQL -> "Find its session, end it with KILL, and let the database end idle transactions. A"
+							+ " REQUIRES_NEW transaction can also wait for a gap lock of its own caller, such as a batch that"
+							+ " keeps many locks: use READ COMMITTED for that caller, and read the protected data only under its lock";
+					case H2 -> "Find the thread that hangs";
+				}
+				+ " (see Troubleshooting in the reference documentation, section 'The lock is free, but calls time out')";
 	}
 
 	static RuntimeException endedTooEarly() {
@@ -60,7 +58,7 @@ public final class FencingErrors {
 				+ " has ended too early, for example after a deadlock, a timeout, a reconnection or an implicit"
 				+ " commit. The remaining work was rolled back. A rollback that bypasses Spring has the same effect:"
 				+ " lock or call fenceTransaction() before you set your own savepoint or, without JPA,"
-				+ " use NESTED propagation. On MySQL and MariaDB, also select the database before the"
+				+ " use TransactionStatus.createSavepoint() or NESTED propagation. On MySQL and MariaDB, also select the database before the"
 				+ " transaction begins, because a change hides the token. Do not catch a deadlock or a timeout inside"
 				+ " the transaction, and avoid DDL statements, which can commit it implicitly"
 				+ " (see Fencing reference in the reference documentation)");

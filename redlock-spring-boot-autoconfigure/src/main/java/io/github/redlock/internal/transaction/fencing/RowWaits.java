@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 import io.github.redlock.internal.core.concurrent.SystemTimeSource;
 import io.github.redlock.internal.scope.DefaultLockHandle;
@@ -50,19 +51,36 @@ final class RowWaits {
 	void registerHolder(DefaultLockHandle lock) {
 		if (HOLDERS.putIfAbsent(lock, this) == null) {
 			this.held.add(lock);
+			lock.state().use().transactionBegun();
 		}
 	}
 
 	/** Lock the rows of a lock as one of its workers. */
 	void asWorker(DefaultLockHandle lock, Runnable lockRows) {
-		Workers workers = this.joined.computeIfAbsent(lock,
-				(key) -> WORKERS.merge(key, new Workers(this), Workers::join));
+		Workers workers = this.joined.computeIfAbsent(lock, (key) -> {
+			key.state().use().transactionBegun();
+			return WORKERS.merge(key, new Workers(this), Workers::join);
+		});
 		try {
 			lockRows.run();
 			workers.reachedRow = true;
 		}
 		finally {
 			workers.firstAttempt.countDown();
+		}
+	}
+
+	/** Run a statement that can wait for a row, and show the lock's holder as waiting. */
+	<T> T showWaiting(DefaultLockHandle lock, Supplier<T> statement) {
+		if (this.joined.containsKey(lock)) {
+			return statement.get();
+		}
+		lock.state().setWaitingForRow(true);
+		try {
+			return statement.get();
+		}
+		finally {
+			lock.state().setWaitingForRow(false);
 		}
 	}
 
@@ -99,6 +117,9 @@ final class RowWaits {
 	void clear() {
 		this.held.forEach((lock) -> HOLDERS.remove(lock, this));
 		this.joined.keySet().forEach((lock) -> WORKERS.computeIfPresent(lock, (_, workers) -> workers.leave()));
+		this.held.forEach((lock) -> lock.state().use().transactionEnded());
+		this.joined.keySet().forEach((lock) -> lock.state().use().transactionEnded());
+		this.held.clear();
 		this.joined.clear();
 	}
 

@@ -105,8 +105,8 @@ final class TokenStore {
 			lock.learnToken(row.token());
 			lose(lock,
 					"the fencing table contains a higher token (" + row.token() + ") than the token of this lock ("
-							+ token + "), so a later holder has taken over. If that is another application with its own"
-							+ " Redis, give each its own redlock.key-prefix");
+							+ token + "). A later holder may have stored it. If another application with its own"
+							+ " Redis uses this table, give each its own redlock.key-prefix");
 			return false;
 		}
 		if (missedCommit) {
@@ -145,7 +145,7 @@ final class TokenStore {
 		Duration timeout = this.waits.limit(lock, this.shared.mayBeLockedByOuter(key));
 		boolean behindHolder = this.waits.isBehindHolder(lock);
 		try {
-			return translate(table, () -> statement.apply(timeout));
+			return this.waits.showWaiting(lock, () -> translate(table, () -> statement.apply(timeout)));
 		}
 		catch (RuntimeException ex) {
 			boolean stale = ex instanceof DataAccessException error && table.dialect().isSerializationFailure(error);
@@ -165,12 +165,12 @@ final class TokenStore {
 			if (table.dialect().isLockTimeout(error)) {
 				// Spring 7.1 throws this type for a lock timeout with Connector/J, and
 				// applications retry it. Use it for MariaDB's driver and PostgreSQL too.
-				throw RetryEvidence
-					.undoneByRollback(new CannotAcquireLockException(FencingErrors.waitTimedOut(lock), ex.getCause()));
+				throw RetryEvidence.undoneByRollback(new CannotAcquireLockException(
+						FencingErrors.waitTimedOut(table.dialect(), lock, key), ex.getCause()));
 			}
 			if (timeout != null && SqlErrors.isTimeout(SqlErrors.find(ex))) {
-				throw RetryEvidence
-					.undoneByRollback(new QueryTimeoutException(FencingErrors.waitTimedOut(lock), ex.getCause()));
+				throw RetryEvidence.undoneByRollback(new QueryTimeoutException(
+						FencingErrors.waitTimedOut(table.dialect(), lock, key), ex.getCause()));
 			}
 			throw MySqlRemedies.forRowWait(ex);
 		}
