@@ -30,14 +30,50 @@ groups:
       - alert: RedlockLockLost
         expr: >
           sum without (instance, pod) (
-            increase(redlock_lost_total[5m]) > 0
-            or (redlock_lost_total > 0 unless last_over_time(redlock_lost_total[1d] offset 5m))
+            increase(redlock_lost_unprotected_total[5m]) > 0
+            or (redlock_lost_unprotected_total > 0 unless last_over_time(redlock_lost_unprotected_total[1d] offset 5m))
           )
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} lost lock {{ $labels.name }} before releasing it"
+          summary: "{{ $labels.job }} lost lock {{ $labels.name }} during work that fencing does not protect"
           runbook: docs/operations/monitoring.md#redlocklocklost
+      - alert: RedlockFencingRejected
+        expr: >
+          sum without (instance, pod) (
+            increase(redlock_fencing_total{outcome=~"stale_token|stale_snapshot"}[5m]) > 0
+            or (redlock_fencing_total{outcome=~"stale_token|stale_snapshot"} > 0 unless last_over_time(redlock_fencing_total[1d] offset 5m))
+          )
+        labels:
+          severity: warning
+        annotations:
+          summary: "Fencing rolled back a transaction of {{ $labels.job }} under lock {{ $labels.name }} ({{ $labels.outcome }})"
+          runbook: docs/operations/monitoring.md#redlockfencingrejected
+      - alert: RedlockFencingFailed
+        expr: >
+          sum without (instance, pod) (
+            increase(redlock_fencing_total{outcome="failed"}[5m]) > 0
+            or (redlock_fencing_total{outcome="failed"} > 0 unless last_over_time(redlock_fencing_total[1d] offset 5m))
+          )
+        labels:
+          severity: warning
+        annotations:
+          summary: "Transactions of {{ $labels.job }} under lock {{ $labels.name }} cannot store their fencing token"
+          runbook: docs/operations/monitoring.md#redlockfencingfailed
+      - alert: RedlockAcquisitionsFailing
+        expr: >
+          sum without (instance, pod, outcome, error) (
+            increase(redlock_section_seconds_count{outcome=~"held|no_quorum|expired|error", error!="none"}[10m]) > 0
+            or (redlock_section_seconds_count{outcome=~"held|no_quorum|expired|error", error!="none"} > 0
+              unless last_over_time(redlock_section_seconds_count[1d] offset 10m))
+          ) > 0.05 * sum without (instance, pod, outcome, error) (
+            increase(redlock_section_seconds_count[10m])
+          )
+        labels:
+          severity: warning
+        annotations:
+          summary: "More than 5% of the calls of {{ $labels.job }} fail to acquire lock {{ $labels.name }}"
+          runbook: docs/operations/monitoring.md#redlockacquisitionsfailing
       - alert: RedlockReleaseFailed
         expr: >
           sum without (instance, pod) (

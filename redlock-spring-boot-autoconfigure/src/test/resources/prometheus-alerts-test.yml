@@ -44,7 +44,7 @@ tests:
   - name: Alerts fire when a counter first appears with a nonzero value
     interval: 30s
     input_series:
-      - series: redlock_lost_total{job="shop", instance="a", set="redlock", name="Service.pay"}
+      - series: redlock_lost_unprotected_total{job="shop", instance="a", set="redlock", name="Service.pay"}
         values: _x20 1x80
       - series: redlock_releases_unconfirmed_total{job="shop", instance="a", set="redlock", name="Service.pay"}
         values: _x20 1x80
@@ -64,7 +64,7 @@ tests:
   - name: Alerts fire when an existing counter increases
     interval: 30s
     input_series:
-      - series: redlock_lost_total{job="shop", instance="a", set="redlock", name="Service.pay"}
+      - series: redlock_lost_unprotected_total{job="shop", instance="a", set="redlock", name="Service.pay"}
         values: 0x20 2x80
       - series: redlock_releases_unconfirmed_total{job="shop", instance="a", set="redlock", name="Service.pay"}
         values: 0x20 2x80
@@ -81,7 +81,7 @@ tests:
   - name: No alert fires when an unchanged counter reappears after a scrape gap
     interval: 30s
     input_series:
-      - series: redlock_lost_total{job="shop", instance="a", set="redlock", name="Service.pay"}
+      - series: redlock_lost_unprotected_total{job="shop", instance="a", set="redlock", name="Service.pay"}
         values: 0x4 3x40 _x20 3x60
       - series: redlock_releases_unconfirmed_total{job="shop", instance="a", set="redlock", name="Service.pay"}
         values: 0x4 3x40 _x20 3x60
@@ -90,6 +90,60 @@ tests:
         eval_time: 33m30s
       - expr: ALERTS{alertstate="firing"}
         eval_time: 36m
+
+  - name: Harmless losses page nobody, and rejected or failed fencing warns
+    interval: 30s
+    input_series:
+      - series: redlock_lost_total{job="shop", instance="a", set="redlock", name="pay"}
+        values: 0+1x100
+      - series: redlock_lost_unprotected_total{job="shop", instance="a", set="redlock", name="pay"}
+        values: 0x100
+      - series: redlock_fencing_total{job="shop", instance="a", set="redlock", name="pay", outcome="accepted"}
+        values: 0+9x100
+      - series: redlock_fencing_total{job="shop", instance="a", set="redlock", name="pay", outcome="stale_token"}
+        values: 0x20 1x80
+      - series: redlock_fencing_total{job="shop", instance="a", set="redlock", name="import", outcome="failed"}
+        values: _x20 1x80
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 9m
+      - expr: ALERTS
+        eval_time: 12m
+        exp_samples:
+          - labels: ALERTS{alertname="RedlockFencingRejected", alertstate="firing", job="shop", set="redlock", name="pay", outcome="stale_token", severity="warning"}
+            value: 1
+          - labels: ALERTS{alertname="RedlockFencingFailed", alertstate="firing", job="shop", set="redlock", name="import", outcome="failed", severity="warning"}
+            value: 1
+      - expr: ALERTS
+        eval_time: 30m
+
+  - name: Failed acquisitions warn unless they are rare or skipped
+    interval: 30s
+    input_series:
+      - series: redlock_section_seconds_count{job="shop", instance="a", name="pay", outcome="acquired", error="none"}
+        values: 0+10x100
+      - series: redlock_section_seconds_count{job="shop", instance="a", name="pay", outcome="held", error="LockContentionException"}
+        values: 0x20 5+5x10 55x69
+      - series: redlock_section_seconds_count{job="shop", instance="a", name="nightly", outcome="no_quorum", error="NoQuorumException"}
+        values: _x20 1x80
+      - series: redlock_section_seconds_count{job="shop", instance="a", name="rare", outcome="acquired", error="none"}
+        values: 0+100x100
+      - series: redlock_section_seconds_count{job="shop", instance="a", name="rare", outcome="held", error="LockContentionException"}
+        values: 0+1x100
+      - series: redlock_section_seconds_count{job="shop", instance="a", name="job", outcome="held", error="none"}
+        values: 0+1x100
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 9m
+      - expr: ALERTS
+        eval_time: 15m
+        exp_samples:
+          - labels: ALERTS{alertname="RedlockAcquisitionsFailing", alertstate="firing", job="shop", name="pay", severity="warning"}
+            value: 1
+          - labels: ALERTS{alertname="RedlockAcquisitionsFailing", alertstate="firing", job="shop", name="nightly", severity="warning"}
+            value: 1
+      - expr: ALERTS
+        eval_time: 30m
 
   - name: The waiter alert fires for a sustained backlog but not for a short spike
     interval: 30s
