@@ -92,6 +92,8 @@ public interface DistributedSemaphore {
 	 * @throws LockNotAcquiredException if no permit was acquired; the callback did not
 	 * run
 	 * @throws LockLostException if the call detects that the permit was lost
+	 * @throws IllegalStateException if the callback returns a publisher or an incomplete
+	 * future
 	 */
 	default <T extends @Nullable Object> T using(LockCallback<T, RuntimeException> callback) {
 		return usingChecked(callback);

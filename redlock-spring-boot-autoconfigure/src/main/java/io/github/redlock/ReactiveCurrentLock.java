@@ -62,7 +62,10 @@ public final class ReactiveCurrentLock {
 	 * @return the decorated work
 	 */
 	public static <T> Mono<T> unguarded(Mono<T> work) {
-		return work.contextWrite((context) -> context.delete(ScopeStack.class));
+		return work.contextWrite((context) -> {
+			context.<ScopeStack>getOrEmpty(ScopeStack.class).ifPresent(ScopeStack::forbidRetry);
+			return context.delete(ScopeStack.class);
+		});
 	}
 
 	private static Mono<ScopeStack> held() {

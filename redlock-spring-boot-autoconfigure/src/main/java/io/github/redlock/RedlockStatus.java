@@ -132,7 +132,7 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 
 	}
 
-	/** What a caller waits for. */
+	/** The cause of a caller's wait. */
 	public enum WaitTarget {
 
 		/** The caller does not have the lock yet. */

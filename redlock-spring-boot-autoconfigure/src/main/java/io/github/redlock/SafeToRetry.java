@@ -27,9 +27,9 @@ import org.springframework.resilience.retry.MethodRetryPredicate;
  * A retry is safe only if the library knows that the call has committed nothing. That can
  * be the case after a lock that was not acquired, a lost lock whose transaction was
  * rolled back, an entity or a snapshot that the library has rejected as outdated, and a
- * timeout or deadlock at a row of the fencing table. It is not the case if an inner or
- * earlier transaction has committed under the lock, or while the transaction in which the
- * work has failed is still open.
+ * timeout at a row of the fencing table. It is not the case if an inner or earlier
+ * transaction has committed under the lock, or while the transaction in which the work
+ * has failed is still open.
  * <p>
  * The answer covers only the locked call, and only the transactions that see its lock. A
  * retry still repeats remote calls, writes outside a transaction, transactions on other

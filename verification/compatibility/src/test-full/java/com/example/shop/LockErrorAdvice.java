@@ -27,21 +27,23 @@ class LockErrorAdvice {
 
 	private static final Logger logger = LoggerFactory.getLogger(LockErrorAdvice.class);
 
-	@ExceptionHandler({ RedlockException.class, TransientDataAccessException.class })
-	ErrorResponse failed(RuntimeException ex) {
-		if (!SafeToRetry.after(ex)) {
-			logger.error("A request failed, and may have taken effect", ex);
-			return ErrorResponse.create(ex, HttpStatus.INTERNAL_SERVER_ERROR,
-					"The request failed, but may have taken effect. Check before retrying.");
-		}
-		if (ex instanceof LockContentionException) {
-			return retryLater(ex, HttpStatus.CONFLICT, "The resource is in use. Try again later.");
-		}
-		return retryLater(ex, HttpStatus.SERVICE_UNAVAILABLE, "The request could not be processed. Try again later.");
+	@ExceptionHandler
+	ErrorResponse contention(LockContentionException ex) {
+		return respond(ex, HttpStatus.CONFLICT, "The resource is in use. Try again later.");
 	}
 
-	private ErrorResponse retryLater(Exception ex, HttpStatus status, String detail) {
-		return ErrorResponse.builder(ex, status, detail).header(HttpHeaders.RETRY_AFTER, "1").build();
+	@ExceptionHandler({ RedlockException.class, TransientDataAccessException.class })
+	ErrorResponse failure(RuntimeException ex) {
+		return respond(ex, HttpStatus.SERVICE_UNAVAILABLE, "The request could not be processed. Try again later.");
+	}
+
+	private ErrorResponse respond(Exception ex, HttpStatus status, String detail) {
+		if (SafeToRetry.after(ex)) {
+			return ErrorResponse.builder(ex, status, detail).header(HttpHeaders.RETRY_AFTER, "1").build();
+		}
+		logger.error("A request failed, and may have taken effect", ex);
+		return ErrorResponse.create(ex, HttpStatus.INTERNAL_SERVER_ERROR,
+				"The request failed, but may have taken effect. Check before retrying.");
 	}
 
 }

@@ -229,13 +229,15 @@ public final class ReactiveSection {
 			}
 			return exit(error);
 		}
+		AtomicBoolean runsWithoutLock = new AtomicBoolean();
 		return cancelable(() -> {
 			Object result = this.failurePolicy.apply(this.section, notAcquired);
+			runsWithoutLock.set(true);
 			boolean suspending = KotlinDetector.isSuspendingFunction(this.call.method().method());
 			// A skipped suspending function produces a plain value, such as an empty
 			// list, which must be wrapped in a Mono.
 			return (result == null || result instanceof Publisher<?> || !suspending) ? result : Mono.just(result);
-		});
+		}).doOnError((_) -> runsWithoutLock.get(), RetryEvidence::forbidRetry);
 	}
 
 	private Flux<Object> cancelable(Work<@Nullable Object, Throwable> work) {

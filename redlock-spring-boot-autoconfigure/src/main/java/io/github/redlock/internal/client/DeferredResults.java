@@ -33,7 +33,9 @@ public final class DeferredResults {
 
 		@Override
 		protected Boolean computeValue(Class<?> type) {
-			return isAssignableToAny(PUBLISHERS, type) || adapter(type) != null;
+			// The first search for an adapter loads Reactor, which a type of the JDK need
+			// not wait for.
+			return isAssignableToAny(PUBLISHERS, type) || (type.getClassLoader() != null && adapter(type) != null);
 		}
 
 	};

@@ -107,7 +107,7 @@ public final class BoundScopes {
 	 * lock is lost.
 	 */
 	public void hideDuring(Runnable action) {
-		innermostFirst().forEach((scope) -> scope.handle().mayHaveCommitted.set(true));
+		new ScopeStack(innermostFirst().toList()).forbidRetry();
 		SCOPES.set(this.scopes.headMap(mark(), false));
 		try {
 			action.run();

@@ -59,7 +59,7 @@ final class ExpiredLocks {
 		synchronized (this.losses) {
 			if (error != null && scope.stopRunning()) {
 				this.losses.push(new Loss(resource, String.valueOf(scope.tag()), String.valueOf(error.getMessage()),
-						scope.handle().rolledBack)
+						scope.handle().rolledBack, scope.handle().mayHaveCommitted)
 					.toList());
 				if (this.losses.size() > MAX_LOSSES) {
 					this.losses.removeLast();
@@ -87,8 +87,9 @@ final class ExpiredLocks {
 		synchronized (this.losses) {
 			this.losses.stream().map(Loss::of).filter(filter).findFirst().ifPresent((loss) -> {
 				this.losses.remove(loss.toList());
-				throw RetryEvidence.undoneByRollback(
-						new LockLostException(List.of(loss.resource), loss.message, null, loss.rolledBack.get()));
+				throw RetryEvidence.unlocked(
+						new LockLostException(List.of(loss.resource), loss.message, null, loss.rolledBack.get()),
+						loss.mayHaveCommitted);
 			});
 		}
 	}
@@ -107,19 +108,22 @@ final class ExpiredLocks {
 	 * The loss of one {@code Lock}.
 	 *
 	 * @param tag the string form of the object that identifies the {@code Lock}
-	 * @param rolledBack whether a retry is safe, because a transaction was rolled back
-	 * and none has committed. This is the same object as
-	 * {@link DefaultLockHandle#rolledBack}, so it reflects later changes
+	 * @param rolledBack whether a transaction was rolled back and none has committed.
+	 * This is the same object as {@link DefaultLockHandle#rolledBack}, so it reflects
+	 * later changes
+	 * @param mayHaveCommitted the same object as
+	 * {@link DefaultLockHandle#mayHaveCommitted}
 	 */
-	private record Loss(String resource, String tag, String message, AtomicBoolean rolledBack) {
+	private record Loss(String resource, String tag, String message, AtomicBoolean rolledBack,
+			AtomicBoolean mayHaveCommitted) {
 
 		static Loss of(List<Object> stored) {
 			return new Loss((String) stored.get(0), (String) stored.get(1), (String) stored.get(2),
-					(AtomicBoolean) stored.get(3));
+					(AtomicBoolean) stored.get(3), (AtomicBoolean) stored.get(4));
 		}
 
 		List<Object> toList() {
-			return List.of(this.resource, this.tag, this.message, this.rolledBack);
+			return List.of(this.resource, this.tag, this.message, this.rolledBack, this.mayHaveCommitted);
 		}
 
 	}

@@ -80,8 +80,8 @@ public final class FutureSection<T extends @Nullable Object> {
 			CompletionStage<T> stage = (failure == null) ? invoke(work)
 					: fallback.apply((LockNotAcquiredException) Futures.cause(failure));
 			stage.whenComplete((value, error) -> {
-				if (error != null && failure == null) {
-					// The future's transactions have not seen the lock.
+				if (error != null) {
+					// The transactions of a future or a fallback have not seen the lock.
 					RetryEvidence.forbidRetry(error);
 				}
 				complete(ended, value, error);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * of a lock or a transaction, which is read only when the application asks.
  * <p>
  * Flags are added where the exception is created, and whenever it leaves locked work.
- * They are kept beside the exception, because most of its types belong to Spring. This
+ * They are kept outside the exception, because most of its types belong to Spring. This
  * class is thread-safe.
  */
 public final class RetryEvidence {
@@ -72,15 +72,26 @@ public final class RetryEvidence {
 		return failure;
 	}
 
+	/** Like {@link #undoneByRollback}, for a {@code Lock} that has left its thread. */
+	static LockLostException unlocked(LockLostException loss, AtomicBoolean mayHaveCommitted) {
+		of(undoneByRollback(loss)).ofWork.add(mayHaveCommitted);
+		return loss;
+	}
+
 	private static RetryEvidence of(Throwable failure) {
 		return BY_FAILURE.computeIfAbsent(failure, (_) -> new RetryEvidence());
 	}
 
-	/** The outermost lock and transaction also see the commits of the inner ones. */
+	/**
+	 * The outermost lock and transaction also see the commits of the inner ones. A
+	 * throttle that stays on a pooled thread does not enclose that thread's later
+	 * requests.
+	 */
 	private void addCallers() {
 		BoundScopes.ofCurrentThread()
 			.outermostFirst()
-			.filter((scope) -> scope.expiry() != Expiry.LEASE_ENDED)
+			.filter((scope) -> scope.expiry() != Expiry.LEASE_ENDED
+					&& !(scope.tag() != null && scope.isLease() && scope.claim().protectsNoData()))
 			.findFirst()
 			.ifPresent((scope) -> this.ofCallers.add(scope.handle().mayHaveCommitted));
 		OpenTransaction transaction = OpenTransaction.innermost();
@@ -154,13 +165,16 @@ public final class RetryEvidence {
 
 	/**
 	 * Return the outermost of the library's exceptions, which knows the most. An
-	 * {@code Error} is not searched, because it may be a stack overflow.
+	 * {@code Error} is not searched, because it may be a stack overflow. An exception of
+	 * the application is not looked up, because its {@code hashCode()} can fail or run a
+	 * query.
 	 */
 	private static Optional<Throwable> findCause(Throwable failure) {
 		Throwable cause = failure;
 		for (int i = 0; i < MAX_CAUSES && cause instanceof Exception; i++, cause = cause.getCause()) {
 			if (cause instanceof LockNotAcquiredException || cause instanceof LockLostException
-					|| BY_FAILURE.containsKey(cause)) {
+					|| (cause.getClass().getName().startsWith("org.springframework.")
+							&& BY_FAILURE.containsKey(cause))) {
 				return Optional.of(cause);
 			}
 		}

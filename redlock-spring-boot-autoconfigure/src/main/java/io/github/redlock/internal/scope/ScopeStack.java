@@ -40,6 +40,11 @@ public record ScopeStack(List<LockScope> scopes) {
 		return this.scopes.isEmpty() ? Optional.empty() : Optional.of(this.scopes.getFirst().handle());
 	}
 
+	/** Record that work is about to commit without these scopes seeing it. */
+	public void forbidRetry() {
+		locks().forEach((lock) -> lock.mayHaveCommitted.set(true));
+	}
+
 	boolean covers(List<String> resources) {
 		return DefaultLockHandle.cover(locks(), resources);
 	}

@@ -16,6 +16,7 @@ import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
+import io.github.redlock.RedlockStatus.HolderState;
 import io.github.redlock.annotation.DistributedLock;
 import io.github.redlock.annotation.LockFailurePolicy;
 import io.github.redlock.explorer.Database;
@@ -121,7 +122,7 @@ class AutomaticFencingIT {
 			Lock lock = this.redlock.getLock("item", LockOptions.builder().ttl(brief).maxHold(brief).build());
 			lock.lock();
 			try {
-				await().until(() -> this.redlock.status().held().isEmpty());
+				await().until(() -> this.redlock.status().held().getFirst().state() == HolderState.LOST);
 				assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> stock().locked(stock()::sell));
 			}
 			finally {

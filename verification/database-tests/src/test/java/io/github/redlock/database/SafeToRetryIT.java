@@ -11,12 +11,14 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 
 import io.github.redlock.CurrentLock;
+import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockContentionException;
 import io.github.redlock.LockHandle;
 import io.github.redlock.LockLostException;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
 
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Import;
@@ -142,6 +145,8 @@ class SafeToRetryIT {
 			assertUnsafeAfterSale(LockContentionException.class, () -> service().withoutLock(work));
 			assertUnsafeAfterSale(LockContentionException.class, () -> service().proceeding(work));
 			assertUnsafeAfterSale(IllegalStateException.class, () -> service().fallingBack(this::commitSale));
+			assertUnsafeAfterSale(CompletionException.class, () -> service().fallingBackLater(this::commitSale).join());
+			assertUnsafeAfterSale(LockContentionException.class, () -> service().reactive(this::commitSale).block());
 		}
 
 		@Test
@@ -187,6 +192,8 @@ class SafeToRetryIT {
 			assertSafe(LockLostException.class, () -> underLockObject(lostSale));
 			assertUnsafeAfterSale(LockLostException.class, () -> stock().locked(both(this::commitSale, lostSale)));
 			assertUnsafeAfterSale(LockLostException.class, () -> underLockObject(both(this::commitSale, lostSale)));
+			assertUnsafeAfterSale(LockLostException.class,
+					() -> underLockObject(both(() -> CurrentLock.unguarded(this::commitSale), lostSale)));
 			assertUnsafeAfterSale(LockLostException.class,
 					() -> stock().transaction(both(this::commitSale, () -> stock().locked(this::loseLock))));
 			assertUnsafeAfterSale(LockLostException.class,
@@ -262,6 +269,28 @@ class SafeToRetryIT {
 				throw cycle;
 			}))).isSameAs(cycle);
 			assertThat(SafeToRetry.after(cycle)).isFalse();
+		}
+
+		@Test
+		void doesNotHashExceptionOfApplication() {
+			UnhashableException failure = new UnhashableException();
+			assertThat(catchThrowable(() -> stock().lockedWithoutTransaction(() -> {
+				throw failure;
+			}))).isSameAs(failure);
+		}
+
+		@Test
+		void throttleDoesNotForbidRetriesOfLaterRequests() {
+			DistributedReentrantLock throttle = this.redlock.getLock("throttle",
+					LockOptions.builder().fenced(false).releaseAfterTransaction(false).build());
+			throttle.lock(1, TimeUnit.MINUTES);
+			try {
+				commitSale();
+				assertSafe(LockContentionException.class, this::lockBusy);
+			}
+			finally {
+				throttle.unlock();
+			}
 		}
 
 		@Test
@@ -356,6 +385,17 @@ class SafeToRetryIT {
 
 	}
 
+	static final class UnhashableException extends RuntimeException {
+
+		private static final long serialVersionUID = 1L;
+
+		@Override
+		public int hashCode() {
+			throw new AssertionError("An entity's hash code can need a session");
+		}
+
+	}
+
 	@EnableResilientMethods(proxyTargetClass = true)
 	@Import(Calls.class)
 	static class Retries {
@@ -384,6 +424,26 @@ class SafeToRetryIT {
 		@DistributedLock(key = "busy", waitTime = 0, fallback = "fallback")
 		public void fallingBack(Runnable body) {
 			throw new AssertionError("The lock is busy");
+		}
+
+		@DistributedLock(key = "busy", waitTime = 0, fallback = "failedFuture")
+		public CompletableFuture<String> fallingBackLater(Runnable body) {
+			throw new AssertionError("The lock is busy");
+		}
+
+		CompletableFuture<String> failedFuture(Runnable body, LockContentionException failure) {
+			body.run();
+			return CompletableFuture.failedFuture(failure);
+		}
+
+		@DistributedLock(key = "busy", waitTime = 0, fenced = false, fallback = "failedMono")
+		public Mono<String> reactive(Runnable body) {
+			throw new AssertionError("The lock is busy");
+		}
+
+		Mono<String> failedMono(Runnable body, LockContentionException failure) {
+			body.run();
+			return Mono.error(failure);
 		}
 
 		void fallback(Runnable body, LockContentionException failure) {

@@ -18,6 +18,8 @@ import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus.LockStatus;
 import io.github.redlock.autoconfigure.DistributedLockAutoConfiguration;
 import io.github.redlock.autoconfigure.RedlockAutoConfiguration;
+import io.github.redlock.internal.client.Proxies;
+import io.github.redlock.internal.core.lock.ActiveLocks;
 import io.github.redlock.support.DatabaseServer;
 import io.github.redlock.support.RedisServers;
 import jakarta.persistence.EntityManager;
@@ -128,7 +130,12 @@ final class Instance implements AutoCloseable {
 	}
 
 	List<LockStatus> locks() {
-		return this.redlock.status().held();
+		return active().held().stream().map(ActiveLocks.Holder::status).toList();
+	}
+
+	/** Unlike the status, this ignores the fencing rows. */
+	private ActiveLocks active() {
+		return Proxies.getClient(this.redlock).active();
 	}
 
 	private static boolean isBeingReleased(LockStatus lock) {
@@ -136,9 +143,9 @@ final class Instance implements AutoCloseable {
 	}
 
 	boolean waitsForLockOf(Instance holder) {
-		return this.redlock.status()
-			.waiting()
+		return active().waiting()
 			.stream()
+			.map(ActiveLocks.Waiter::status)
 			.flatMap((waiter) -> waiter.resources().stream())
 			.anyMatch(holder::holds);
 	}

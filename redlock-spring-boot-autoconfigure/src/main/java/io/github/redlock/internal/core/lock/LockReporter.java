@@ -67,7 +67,7 @@ final class LockReporter {
 	/**
 	 * Report a loss.
 	 * @param warns whether to log it as a warning
-	 * @param unprotected whether work may have run beside that of the next holder
+	 * @param unprotected whether work may have overlapped that of the next holder
 	 */
 	void lost(LockLostException error, boolean warns, boolean unprotected) {
 		if (warns) {

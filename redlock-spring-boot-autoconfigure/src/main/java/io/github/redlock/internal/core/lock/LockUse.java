@@ -11,8 +11,8 @@ import io.github.redlock.internal.core.options.LockSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the application is doing under one lock. The protocol does not depend on it, but
- * an operator needs it for two questions:
+ * Records the work and the transactions under one lock. The protocol does not depend on
+ * it, but an operator needs it for two questions:
  * <ul>
  * <li>Does a lock that has ended still block anything? A holder that hangs in its
  * transaction keeps its row of the fencing table, although Redis has no key.</li>

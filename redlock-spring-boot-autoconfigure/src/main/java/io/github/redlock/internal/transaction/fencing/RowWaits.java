@@ -51,14 +51,14 @@ final class RowWaits {
 	void registerHolder(DefaultLockHandle lock) {
 		if (HOLDERS.putIfAbsent(lock, this) == null) {
 			this.held.add(lock);
-			lock.state().use().transactionBegun();
+			lock.transactionBegun();
 		}
 	}
 
 	/** Lock the rows of a lock as one of its workers. */
 	void asWorker(DefaultLockHandle lock, Runnable lockRows) {
 		Workers workers = this.joined.computeIfAbsent(lock, (key) -> {
-			key.state().use().transactionBegun();
+			key.transactionBegun();
 			return WORKERS.merge(key, new Workers(this), Workers::join);
 		});
 		try {
@@ -75,12 +75,12 @@ final class RowWaits {
 		if (this.joined.containsKey(lock)) {
 			return statement.get();
 		}
-		lock.state().setWaitingForRow(true);
+		lock.setWaitingForRow(true);
 		try {
 			return statement.get();
 		}
 		finally {
-			lock.state().setWaitingForRow(false);
+			lock.setWaitingForRow(false);
 		}
 	}
 
@@ -117,8 +117,8 @@ final class RowWaits {
 	void clear() {
 		this.held.forEach((lock) -> HOLDERS.remove(lock, this));
 		this.joined.keySet().forEach((lock) -> WORKERS.computeIfPresent(lock, (_, workers) -> workers.leave()));
-		this.held.forEach((lock) -> lock.state().use().transactionEnded());
-		this.joined.keySet().forEach((lock) -> lock.state().use().transactionEnded());
+		this.held.forEach(DefaultLockHandle::transactionEnded);
+		this.joined.keySet().forEach(DefaultLockHandle::transactionEnded);
 		this.held.clear();
 		this.joined.clear();
 	}
