@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.github.redlock.LockHandle;
+import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
 import io.github.redlock.annotation.LockLossPolicy;
 import io.github.redlock.internal.aop.cron.CronExecution;
@@ -223,8 +224,10 @@ public final class ReactiveSection {
 
 	private Publisher<Object> recover(Throwable error) {
 		if (!(error instanceof LockNotAcquiredException notAcquired) || this.section.unacquiredClaim() < 0) {
-			if (this.transaction != null) {
-				// The caller's transaction can still commit what the method has written.
+			if (this.transaction != null || !(error instanceof LockLostException)) {
+				// The caller's transaction can still commit what the method has written,
+				// and
+				// a blocking transaction in the pipeline does not see the lock.
 				RetryEvidence.forbidRetry(error);
 			}
 			return exit(error);

@@ -6,6 +6,7 @@
 package io.github.redlock.internal.scope;
 
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,9 @@ public final class RetryEvidence {
 	/** A value must not refer to a lock, which can refer to the exception. */
 	private static final Map<Throwable, RetryEvidence> BY_FAILURE = Collections.synchronizedMap(new WeakHashMap<>());
 
+	/** The flag of work whose outcome the library cannot see. */
+	private static final AtomicBoolean UNKNOWN = new AtomicBoolean(true);
+
 	/** Ends the search in a chain of causes that is a cycle. */
 	private static final int MAX_CAUSES = 100;
 
@@ -53,12 +57,32 @@ public final class RetryEvidence {
 	private RetryEvidence() {
 	}
 
-	/** Record the circumstances of a failed acquisition, and return its exception. */
-	public static LockNotAcquiredException notAcquired(LockNotAcquiredException failure) {
-		if (OpenTransaction.innermost() != null || !BoundScopes.ofCurrentThread().isEmpty()) {
-			of(failure).addCallers();
+	/**
+	 * Return the flags of the outermost lock and transaction of the current thread, which
+	 * also see the commits of the inner ones. A throttle that stays on a pooled thread
+	 * does not enclose that thread's later requests.
+	 */
+	public static Callers callers() {
+		List<AtomicBoolean> flags = new ArrayList<>(0);
+		BoundScopes.ofCurrentThread()
+			.outermostFirst()
+			.filter((scope) -> scope.expiry() != Expiry.LEASE_ENDED
+					&& !(scope.tag() != null && scope.isLease() && scope.claim().protectsNoData()))
+			.findFirst()
+			.ifPresent((scope) -> flags.add(keepsEntities(scope) ? UNKNOWN : scope.handle().mayHaveCommitted));
+		OpenTransaction transaction = OpenTransaction.innermost();
+		if (transaction != null) {
+			flags.add(transaction.mayHaveCommitted);
 		}
-		return failure;
+		return new Callers(flags);
+	}
+
+	/**
+	 * With open-in-view, a retry would find the changes that the failed work has made to
+	 * its entities, unless a rollback clears the session.
+	 */
+	private static boolean keepsEntities(LockScope scope) {
+		return scope.claim().context().transactions().hasEntitiesOutsideTransaction();
 	}
 
 	/**
@@ -66,10 +90,8 @@ public final class RetryEvidence {
 	 * and return that failure.
 	 */
 	public static <X extends RuntimeException> X undoneByRollback(X failure) {
-		RetryEvidence evidence = of(failure);
-		evidence.addCallers();
-		evidence.addCurrentTransaction();
-		return failure;
+		of(failure).addCurrentTransaction();
+		return callers().addTo(failure);
 	}
 
 	/** Like {@link #undoneByRollback}, for a {@code Lock} that has left its thread. */
@@ -80,24 +102,6 @@ public final class RetryEvidence {
 
 	private static RetryEvidence of(Throwable failure) {
 		return BY_FAILURE.computeIfAbsent(failure, (_) -> new RetryEvidence());
-	}
-
-	/**
-	 * The outermost lock and transaction also see the commits of the inner ones. A
-	 * throttle that stays on a pooled thread does not enclose that thread's later
-	 * requests.
-	 */
-	private void addCallers() {
-		BoundScopes.ofCurrentThread()
-			.outermostFirst()
-			.filter((scope) -> scope.expiry() != Expiry.LEASE_ENDED
-					&& !(scope.tag() != null && scope.isLease() && scope.claim().protectsNoData()))
-			.findFirst()
-			.ifPresent((scope) -> this.ofCallers.add(scope.handle().mayHaveCommitted));
-		OpenTransaction transaction = OpenTransaction.innermost();
-		if (transaction != null) {
-			this.ofCallers.add(transaction.mayHaveCommitted);
-		}
 	}
 
 	/** A retry inside that transaction would find the writes of the failed attempt. */
@@ -114,7 +118,8 @@ public final class RetryEvidence {
 	 */
 	static void leavesBlockingWork(Throwable failure, List<LockScope> scopes) {
 		findCause(failure).map(BY_FAILURE::get)
-			.filter((evidence) -> evidence.threadId == Thread.currentThread().threadId())
+			.filter((evidence) -> evidence.threadId == Thread.currentThread().threadId()
+					&& !keepsEntities(scopes.getFirst()))
 			.ifPresentOrElse((evidence) -> {
 				if (scopes.stream().noneMatch((scope) -> scope.claim().suspendsTransaction())) {
 					evidence.addCurrentTransaction();
@@ -134,7 +139,7 @@ public final class RetryEvidence {
 
 	/** Record that an exception leaves work whose commits the library cannot see. */
 	public static void forbidRetry(Throwable failure) {
-		findCause(failure).ifPresent((cause) -> of(cause).ofWork.add(new AtomicBoolean(true)));
+		findCause(failure).ifPresent((cause) -> of(cause).ofWork.add(UNKNOWN));
 	}
 
 	/**
@@ -179,6 +184,22 @@ public final class RetryEvidence {
 			}
 		}
 		return Optional.empty();
+	}
+
+	/**
+	 * The flags of the locked work and the transaction around a call. An asynchronous
+	 * call captures them when it begins.
+	 */
+	public record Callers(List<AtomicBoolean> flags) {
+
+		/** Add these flags to a failure of the call, and return that failure. */
+		public <X extends Throwable> X addTo(X failure) {
+			if (!this.flags.isEmpty()) {
+				findCause(failure).ifPresent((cause) -> of(cause).ofCallers.addAll(this.flags));
+			}
+			return failure;
+		}
+
 	}
 
 }

@@ -155,6 +155,7 @@ class HungHolderIT {
 			assertUnprotectedLosses(0, () -> stock().transaction(() -> stock().lockedWithoutTransaction(loss)));
 			assertUnprotectedLosses(1, () -> stock().lockedWithoutTransaction(() -> stock().locked(loss)));
 			assertUnprotectedLosses(1, () -> stock().exempt(loss));
+			assertUnprotectedLosses(1, () -> stock().readOnly(() -> stock().locked(loss)));
 			assertUnprotectedLosses(1, () -> stock().readOnly(loss));
 			assertUnprotectedLosses(1, () -> stock().job(loss));
 			assertUnprotectedLosses(1, () -> stock().transaction(() -> this.redlock.run("item",

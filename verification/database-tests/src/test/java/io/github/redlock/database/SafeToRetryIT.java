@@ -8,6 +8,7 @@ package io.github.redlock.database;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -160,6 +161,35 @@ class SafeToRetryIT {
 				inBackground(() -> stock().transaction(both(lock::fenceTransaction, this::sell))).join();
 				lockBusy();
 			}));
+		}
+
+		@Test
+		void forbidsRetryOfAsynchronousCallAfterCommitOfItsCaller() {
+			Runnable acquisition = () -> this.redlock.acquireAsync("busy", NO_WAIT).join();
+			assertUnsafeAfterSale(CompletionException.class,
+					() -> underLockObject(both(this::commitSale, acquisition)));
+			assertUnsafeAfterSale(CompletionException.class,
+					() -> stock().transaction(both(this::commitSale, () -> service().freeAndBusy().join())));
+			assertSafe(CompletionException.class, () -> stock().transaction(() -> service().freeAndBusy().join()));
+			assertUnsafeAfterSale(LockContentionException.class,
+					() -> service().inPipeline(both(this::commitSale, this::lockBusy)).block());
+		}
+
+		@Test
+		void forbidsRetryWhileOpenSessionHasChangesOfFailedCall() {
+			Runnable work = both(() -> item().sold++, this::lockBusy);
+			for (Runnable call : List.<Runnable>of(() -> stock().lockedWithoutTransaction(work),
+					() -> underLockObject(work))) {
+				inView(() -> assertThat(catchThrowable(call::run)).isInstanceOf(LockContentionException.class)
+					.matches((ex) -> !SafeToRetry.after(ex)));
+			}
+			inView(() -> {
+				item();
+				assertSafe(LockContentionException.class, this::lockBusy);
+				assertSafe(LockContentionException.class, () -> stock().locked(work));
+				assertSafe(LockContentionException.class,
+						() -> stock().lockedWithoutTransaction(() -> stock().transaction(work)));
+			});
 		}
 
 		@Test
@@ -409,6 +439,17 @@ class SafeToRetryIT {
 		@Transactional
 		public void retried(Runnable body) {
 			body.run();
+		}
+
+		@DistributedLock("another")
+		@DistributedLock(key = "busy", waitTimeString = "10ms")
+		public CompletableFuture<String> freeAndBusy() {
+			throw new AssertionError("The lock is busy");
+		}
+
+		@DistributedLock(key = "item", fenced = false)
+		public Mono<String> inPipeline(Runnable body) {
+			return Mono.fromRunnable(body);
 		}
 
 		@DistributedLock(key = "item", condition = "false")

@@ -145,7 +145,7 @@ public final class ActiveLocks {
 	}
 
 	private Map<Holder, Long> lingering() {
-		// A thread can terminate without unlocking.
+		// A thread can terminate without unlocking, and a future can be abandoned.
 		this.lingering.keySet().removeIf((lock) -> !lock.use().isInUse());
 		return this.lingering;
 	}

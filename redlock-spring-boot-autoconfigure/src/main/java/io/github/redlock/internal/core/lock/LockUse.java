@@ -6,6 +6,7 @@
 package io.github.redlock.internal.core.lock;
 
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 import io.github.redlock.internal.core.options.LockSettings;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ public final class LockUse {
 
 	/** When the holder began to wait for a fencing row, if it is waiting. */
 	volatile @Nullable Long rowWaitSince;
+
+	/** Tests whether the application has dropped the work without ending it. */
+	volatile BooleanSupplier abandoned = () -> false;
 
 	private volatile boolean scopes;
 
@@ -84,8 +88,8 @@ public final class LockUse {
 	 */
 	boolean isInUse() {
 		Thread owner = this.owner;
-		return this.fencedTransactions.get() > 0
-				|| (this.scopes && (owner == null || (this.settings.autoExtend() && owner.isAlive())));
+		return this.fencedTransactions.get() > 0 || (this.scopes && !this.abandoned.getAsBoolean()
+				&& (owner == null || (this.settings.autoExtend() && owner.isAlive())));
 	}
 
 	/** Return whether this is a {@code Lock} that is left to expire, as a throttle is. */

@@ -7,6 +7,7 @@ package io.github.redlock.internal.core.lock;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import io.github.redlock.DistributedReentrantLock;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 /** Tests how locks that have ended appear in the status, the metrics and the log. */
 class LockUseTests {
@@ -62,6 +64,18 @@ class LockUseTests {
 		assertThat(this.redlock.status().held()).isEmpty();
 		assertThat(age()).isZero();
 		assertThat(count("redlock.lost.unprotected")).isOne();
+	}
+
+	@Test
+	void forgetsLostLockOfAbandonedFuture() {
+		var _ = this.redlock.usingAsync("a", LockOptions.builder().ttl(TTL).maxHold(TTL).build(),
+				(_) -> new CompletableFuture<>());
+		this.cluster.time().advance(Duration.ofMinutes(1));
+		assertThat(count("redlock.lost")).isOne();
+		await().untilAsserted(() -> {
+			System.gc();
+			assertThat(this.redlock.status().held()).isEmpty();
+		});
 	}
 
 	@Test
