@@ -8,6 +8,7 @@ package io.github.redlock.internal.aop.validation;
 import java.lang.reflect.Method;
 import java.util.concurrent.Future;
 
+import io.github.redlock.internal.aop.AsyncAdvice;
 import io.github.redlock.internal.aop.DistributedLockAdvisor;
 import io.github.redlock.internal.aop.LockAnnotations;
 import io.github.redlock.internal.aop.ResultKind;
@@ -15,11 +16,8 @@ import io.github.redlock.internal.aop.key.MethodDescription;
 import io.github.redlock.internal.client.Proxies;
 
 import org.springframework.aop.Advisor;
-import org.springframework.aop.Pointcut;
-import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
 
@@ -48,9 +46,8 @@ final class AsyncChecks {
 					locked = true;
 					lockedByOuterProxy |= !isRepeatedByInnerProxy(advisor, proxy);
 				}
-				if (locked && advisor instanceof PointcutAdvisor async
-						&& async.getAdvice() instanceof AsyncExecutionInterceptor) {
-					rejectAsyncMethods(AopProxyUtils.ultimateTargetClass(bean), async.getPointcut());
+				if (locked) {
+					rejectAsyncMethods(AopProxyUtils.ultimateTargetClass(bean), advisor);
 				}
 			}
 		}
@@ -64,9 +61,9 @@ final class AsyncChecks {
 				&& inner.indexOf(advisor.getAdvice()) >= 0;
 	}
 
-	private static void rejectAsyncMethods(Class<?> type, Pointcut async) {
+	private static void rejectAsyncMethods(Class<?> type, Advisor advisor) {
 		for (Method method : LockAnnotations.lockedMethods(type)) {
-			if (async.getClassFilter().matches(type) && async.getMethodMatcher().matches(method, type)) {
+			if (AsyncAdvice.submits(advisor, method, type)) {
 				throw new MethodDescription(method).unsupported(
 						"the lock advice runs outside the @Async advice, so the lock would not guard the thread on which the method runs",
 						"Remove 'order' from @EnableAsync, or move the locked code to another bean and call it from the @Async method");
