@@ -90,6 +90,7 @@ class DocumentSnippetTests {
 				Path.of("src/test/java/com/example"), SAMPLE.resolve("src/test/java"),
 				Document.ROOT.resolve("verification/adapter-tests/src/test/java"),
 				Document.ROOT.resolve("verification/database-tests/src/test/java"),
+				Document.ROOT.resolve("verification/modulith-tests/src/test/java"),
 				Document.ROOT.resolve("verification/compatibility/side-effects"),
 				Document.ROOT.resolve("verification/compatibility/src/test-full/java"))
 			.map(DocumentSnippetTests::normalize)
