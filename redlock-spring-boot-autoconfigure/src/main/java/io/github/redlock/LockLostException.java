@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Thrown if a lock became invalid before it was released, for example because it expired
  * or could not be extended. Another caller may have acquired the resource, so work that
  * was performed after the loss was not protected by the lock. A lost lock never becomes
- * valid again. Release it nevertheless, because after a restart of Redis, its remaining
- * keys stay until then or until they expire.
+ * valid again. Release it nevertheless, because after a restart of Redis, its keys can
+ * keep other callers out until then.
  *
  * @since 1.0.0
  */

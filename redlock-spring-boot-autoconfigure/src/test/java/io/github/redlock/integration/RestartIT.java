@@ -195,6 +195,10 @@ class RestartIT {
 			server.start();
 			awaitPause(redlock, "b");
 			assertThat(lock.lost()).succeedsWithin(Duration.ofSeconds(10)).asString().contains("keys are missing");
+			Jedis jedis = this.opened.add(server.connect());
+			await().until(() -> lock.value().equals(jedis.get("redlock:a")));
+			assertThat(lock.release()).isFalse();
+			await().until(() -> !jedis.exists("redlock:a"));
 		});
 	}
 

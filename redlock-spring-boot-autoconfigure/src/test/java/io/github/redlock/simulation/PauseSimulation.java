@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
@@ -37,6 +38,7 @@ import org.springframework.data.redis.RedisConnectionFailureException;
  * <li>A lock never has a second holder. That is all that a quarantine would guarantee if
  * it kept every request from the server.</li>
  * <li>A renewed lock survives if three servers restart a few seconds apart.</li>
+ * <li>A job that has lost its lock in a restart runs alone until it ends.</li>
  * <li>By default, a server that has kept its AOF does not pause.</li>
  * </ul>
  */
@@ -127,6 +129,7 @@ public final class PauseSimulation implements LongFunction<String> {
 			if (this.setting == Setting.DEFAULT) {
 				restartWithAof();
 			}
+			restartDuringJob();
 			if (this.servers.size() > 1) {
 				restartOneByOne();
 			}
@@ -145,6 +148,34 @@ public final class PauseSimulation implements LongFunction<String> {
 			if (acquire("free").isCompletedExceptionally()) {
 				fail("outage: a server that has kept its AOF grants no lock");
 			}
+		}
+
+		private void restartDuringJob() {
+			CompletableFuture<Boolean> work = new CompletableFuture<>();
+			CompletableFuture<Boolean> job = this.clients.get(0).redlock.usingAsync("job", options(true), (_) -> work);
+			advance(this.random.nextLong(1000, TTL.toMillis()));
+			restart(this.servers, Restart.EMPTY, this.random.nextLong(2000));
+			if (enters(this.clients.get(1), "job", TTL.multipliedBy(3))) {
+				fail("overlap: a job that has lost its lock is started again");
+			}
+			work.complete(true);
+			if (!enters(this.clients.get(1), "job", Duration.ofSeconds(3)) || !job.isCompletedExceptionally()) {
+				fail("revival: a job that has lost its lock keeps it, or does not learn of the loss");
+			}
+		}
+
+		/** Try to acquire a lock every second, and return whether that has succeeded. */
+		private boolean enters(Client client, String resource, Duration time) {
+			for (long end = now() + time.toMillis(); now() < end;) {
+				CompletableFuture<Boolean> call = client.redlock.usingAsync(resource,
+						options(true).toBuilder().waitTime(Duration.ZERO).build(),
+						(_) -> CompletableFuture.completedFuture(true));
+				advance(1000);
+				if (call.state() == Future.State.SUCCESS) {
+					return true;
+				}
+			}
+			return false;
 		}
 
 		private void restartOneByOne() {

@@ -194,6 +194,11 @@ public final class ActiveLocks {
 		return this.closed != null;
 	}
 
+	/** Return whether the client has stopped renewing its locks. */
+	boolean isAbandoning() {
+		return this.abandoning;
+	}
+
 	public int countHeld() {
 		return this.held.size();
 	}

@@ -46,6 +46,12 @@ public final class LockValue {
 	/** The start of the latest voting round, not counting repeated releases. */
 	volatile long lastRequestAt;
 
+	/**
+	 * Whether a holder has found the keys missing, and may have set them again. Readers
+	 * that share this value must not mistake those keys for the original ones.
+	 */
+	public volatile boolean lost;
+
 	/** Whether a request to delete the keys has been sent. */
 	volatile boolean released;
 
