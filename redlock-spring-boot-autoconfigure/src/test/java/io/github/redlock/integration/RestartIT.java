@@ -69,6 +69,8 @@ class RestartIT {
 
 	private static final String CAUSE = "restarted without an AOF";
 
+	private static final String MARKER = "redlock:fence:{0}:data-marker";
+
 	private static final LockOptions NO_WAIT = LockOptions.builder().waitTime(Duration.ZERO).build();
 
 	private static final LockOptions WAITING = LockOptions.builder().waitTime(Duration.ofSeconds(20)).build();
@@ -200,6 +202,67 @@ class RestartIT {
 			assertThat(lock.release()).isFalse();
 			await().until(() -> !jedis.exists("redlock:a"));
 		});
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void instanceThatStartsAfterRestartJoinsPause(ClientType driver) {
+		RedisServer server = this.opened.add(new RedisServer());
+		ApplicationContextRunner instance = connectedTo(server, driver.name());
+		run(instance, (running) -> {
+			restart(server);
+			awaitPause(running, "a");
+			run(instance, (started) -> assertNoQuorum(started, "a", NO_WAIT).withMessageContaining(CAUSE));
+		});
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void serverThatReturnsWithOutdatedAofPauses(ClientType driver, @TempDir Path data) {
+		RedisServer server = this.opened.add(new RedisServer(RedisServer.aofArguments(data)));
+		run(connectedTo(server, driver.name()), (redlock) -> {
+			Jedis jedis = this.opened.add(server.connect());
+			jedis.configSet("appendonly", "no");
+			List<?> stored = jedis.zrangeWithScores(MARKER, 0, -1);
+			await()
+				.until(() -> redlock.acquire("a").release() && !stored.equals(jedis.zrangeWithScores(MARKER, 0, -1)));
+			restart(server);
+			awaitPause(redlock, "a");
+		});
+	}
+
+	@Test
+	void promotedCopyOfEmptiedMasterPauses() {
+		RedisServer master = this.opened.add(new RedisServer());
+		RedisServer emptied = this.opened.add(new RedisServer());
+		this.opened.add(emptied.connect()).set("other", "data");
+		RedisReplica replica = this.opened.add(new RedisReplica(emptied));
+		TcpProxy address = this.opened.add(new TcpProxy(master.port()));
+		run(listing(address.port()), (redlock) -> {
+			replica.promote();
+			address.setTarget(replica.server().port());
+			master.kill();
+			awaitPause(redlock, "a");
+		});
+	}
+
+	@Tag("long")
+	@ParameterizedTest
+	@EnumSource
+	void shardPausesIfPromotedReplicaLacksDataOfItsMaster(ClientType driver) {
+		RedisCluster cluster = this.opened.add(new RedisCluster());
+		run(this.runner.withPropertyValues("redlock.client-type=" + driver,
+				"redlock.nodes[0].cluster.nodes=127.0.0.1:" + cluster.server(0).port()), (redlock) -> {
+					assertLocksWithoutPause(redlock, "{a}");
+					cluster.server(1).freeze();
+					Jedis replica = this.opened.add(cluster.server(2).connect());
+					replica.configSet("replica-read-only", "no");
+					replica.flushAll();
+					cluster.takeOver();
+					cluster.server(1).kill();
+					awaitPause(redlock, "{a}");
+					assertLocksWithoutPause(redlock, "{b}");
+				});
 	}
 
 	@Test
@@ -396,7 +459,7 @@ class RestartIT {
 			restart(server);
 			assertLocksWithoutPause(redlock, "a");
 			assertThat(lock.release()).isTrue();
-			assertThat(this.opened.add(server.connect()).ttl("redlock:fence:{0}:marker")).isEqualTo(-1);
+			assertThat(this.opened.add(server.connect()).ttl(MARKER)).isEqualTo(-1);
 		});
 	}
 

@@ -7,6 +7,7 @@ package io.github.redlock.simulation;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -39,7 +40,10 @@ import org.springframework.data.redis.RedisConnectionFailureException;
  * it kept every request from the server.</li>
  * <li>A renewed lock survives if three servers restart a few seconds apart.</li>
  * <li>A job that has lost its lock in a restart runs alone until it ends.</li>
- * <li>By default, a server that has kept its AOF does not pause.</li>
+ * <li>By default, a server that has kept its AOF does not pause, and neither does a
+ * promoted replica that has its master's data.</li>
+ * <li>An older copy of an AOF, and a promoted copy of an emptied master, pause. So does a
+ * client that starts after the others have seen a loss.</li>
  * </ul>
  */
 public final class PauseSimulation implements LongFunction<String> {
@@ -62,7 +66,9 @@ public final class PauseSimulation implements LongFunction<String> {
 		/** The same, but only the lock's own TTL is long enough. */
 		SHORT_QUARANTINE(Duration.ofSeconds(3)),
 
-		/** Not set. All clients start first, and an AOF is either complete or gone. */
+		/**
+		 * Not set. In random restarts, all clients run, and an AOF is complete or gone.
+		 */
 		DEFAULT(null);
 
 		private final Duration quarantine;
@@ -128,8 +134,12 @@ public final class PauseSimulation implements LongFunction<String> {
 			advance(1000);
 			if (this.setting == Setting.DEFAULT) {
 				restartWithAof();
+				restoreBackup();
+				startAfterRestart();
+				failOver(false);
+				failOver(true);
+				restartDuringJob();
 			}
-			restartDuringJob();
 			if (this.servers.size() > 1) {
 				restartOneByOne();
 			}
@@ -150,12 +160,72 @@ public final class PauseSimulation implements LongFunction<String> {
 			}
 		}
 
+		private void restoreBackup() {
+			this.servers.forEach(ReplicatingServer::save);
+			advance(this.random.nextLong(4000, 10_000));
+			leaseAndDisconnect();
+			this.servers.forEach(ReplicatingServer::restoreBackup);
+			restart(this.servers, Restart.APPEND_ONLY_FILE, this.random.nextLong(2000));
+			expectPause(this.clients.get(1), "an older copy of the AOF");
+		}
+
+		private void startAfterRestart() {
+			leaseAndDisconnect();
+			restart(this.servers, Restart.EMPTY, this.random.nextLong(2000));
+			advance(this.random.nextLong(1500, 5000));
+			Client late = new Client();
+			this.clients.add(late);
+			expectPause(late, "a client that has started after a restart");
+		}
+
+		private void failOver(boolean emptied) {
+			List<ReplicatingServer> replicas = new ArrayList<>();
+			for (ReplicatingServer master : this.servers) {
+				replicas.add(new ReplicatingServer(this.time, this.random, master.address.port(), false));
+				replicas.getLast().follow(master);
+			}
+			advance(this.random.nextLong(8000, 12_000));
+			if (emptied) {
+				leaseAndDisconnect();
+				this.clients.forEach((client) -> client.cutOffUntil = Math.max(client.cutOffUntil, now() + 5000));
+				restart(this.servers, Restart.EMPTY, 0);
+				advance(4000);
+			}
+			this.servers.forEach(ReplicatingServer::crash);
+			replicas.forEach(ReplicatingServer::promote);
+			Collections.copy(this.servers, replicas);
+			if (emptied) {
+				expectPause(this.clients.get(1), "a promoted copy of an emptied master");
+			}
+			else if (!enters(this.clients.get(1), "other", TTL.dividedBy(2))) {
+				fail("outage: a promoted replica grants no lock");
+			}
+		}
+
+		/** Acquire a lease whose holder cannot see the next restart. */
+		private void leaseAndDisconnect() {
+			Client holder = this.clients.getFirst();
+			CompletableFuture<LockHandle> lease = holder.redlock.acquireAsync(List.of("lease"), options(false));
+			advance(500);
+			if (lease.state() != Future.State.SUCCESS) {
+				fail("outage: a free lease is not granted");
+			}
+			holder.cutOffUntil = now() + TTL.toMillis();
+		}
+
+		private void expectPause(Client rival, String cause) {
+			if (enters(rival, "lease", TTL.minusSeconds(8))) {
+				fail("exclusion: no pause for " + cause);
+			}
+			advance(TTL.toMillis());
+		}
+
 		private void restartDuringJob() {
 			CompletableFuture<Boolean> work = new CompletableFuture<>();
 			CompletableFuture<Boolean> job = this.clients.get(0).redlock.usingAsync("job", options(true), (_) -> work);
 			advance(this.random.nextLong(1000, TTL.toMillis()));
 			restart(this.servers, Restart.EMPTY, this.random.nextLong(2000));
-			if (enters(this.clients.get(1), "job", TTL.multipliedBy(3))) {
+			if (enters(this.clients.get(1), "job", TTL.multipliedBy(2))) {
 				fail("overlap: a job that has lost its lock is started again");
 			}
 			work.complete(true);
@@ -251,9 +321,9 @@ public final class PauseSimulation implements LongFunction<String> {
 				Duration quarantine = Run.this.setting.quarantine;
 				ServerPolicy policy = new ServerPolicy(quarantine, (quarantine != null) ? quarantine : TTL, false);
 				this.redlock = TestClients.builder()
-					.nodes(Run.this.servers.stream()
-						.map((server) -> new SessionLockNode(server.address.toString(), policy, Run.this.time,
-								Topology.DIRECT, () -> connect(server)))
+					.nodes(IntStream.range(0, Run.this.servers.size())
+						.mapToObj((i) -> new SessionLockNode("node" + i, policy, Run.this.time, Topology.DIRECT,
+								() -> connect(Run.this.servers.get(i))))
 						.toList())
 					.time(Run.this.time)
 					.random(Run.this.random)

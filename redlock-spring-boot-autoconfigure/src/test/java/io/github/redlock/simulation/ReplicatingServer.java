@@ -124,6 +124,11 @@ final class ReplicatingServer {
 		this.snapshot = this.data.copy(this.data.id);
 	}
 
+	/** Replace the AOF with the copy from the latest {@link #save()}. */
+	void restoreBackup() {
+		this.data = this.snapshot.copy(this.data.id);
+	}
+
 	void crash() {
 		this.running = false;
 		disconnectClients();
@@ -195,6 +200,7 @@ final class ReplicatingServer {
 		}
 		return switch (invocation.script) {
 			case INFO -> List.of(info());
+			case MARKER -> marker(invocation.keys(), arguments);
 			case SENTINELS -> List.of("channel", this.monitored ? 3L : 0L);
 			case LOCK -> List.of(arguments.get(0),
 					lock(arguments.get(1).split(" "), invocation.keys().get(0), arguments.get(2)));
@@ -206,11 +212,25 @@ final class ReplicatingServer {
 		};
 	}
 
-	private List<?> marker(String key, String value) {
-		if (get(key) == null) {
-			write(key, new Key(value, Long.MAX_VALUE));
+	/** Follow {@code marker.lua}, with one key for each member of the marker. */
+	private List<?> marker(List<String> keys, List<String> arguments) {
+		String marker = keys.getFirst();
+		long found = count(marker + arguments.get(1));
+		Key notice = this.data.locks.get(keys.getLast());
+		long storedAge = (get(keys.getLast()) != null) ? Long.parseLong(notice.value) - (notice.expiresAt - now()) : -1;
+		long age = Long.parseLong(arguments.get(2));
+		if (this.master == null) {
+			write(marker + arguments.getFirst(),
+					new Key(Long.toString(count(marker + arguments.getFirst()) + 1), Long.MAX_VALUE));
+			if (age >= 0 && (storedAge < 0 || storedAge - age > Long.parseLong(arguments.get(4)))) {
+				write(keys.getLast(), new Key(arguments.get(3), now() + Long.parseLong(arguments.get(3)) - age));
+			}
 		}
-		return List.of(get(key));
+		return List.of(count(marker + arguments.getFirst()), found, storedAge);
+	}
+
+	private long count(String key) {
+		return (get(key) != null) ? Long.parseLong(get(key)) : 0;
 	}
 
 	private Object lock(String[] options, String resource, String value) {
@@ -379,7 +399,7 @@ final class ReplicatingServer {
 			Invocation first = batch.get(0);
 			if (first.script == LockScript.MARKER) {
 				// Like INFO, this is part of opening the connection, which takes no time.
-				return () -> List.of(marker(first.keys().get(0), first.arguments().get(0)));
+				return () -> List.of(execute(first));
 			}
 			later(this.latency, () -> {
 				if (!this.open) {

@@ -86,7 +86,7 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 			boolean direct = settings.topology() == Topology.DIRECT;
 			Supplier<DriverConnection> scripts = direct ? connector::openForScripts : sentinel::openForScripts;
 			RestartPause restarts = new RestartPause(name, check.policy(), clock, onRestart);
-			DataMarker marker = new DataMarker(keys.markerKey());
+			DataMarker marker = new DataMarker(keys::markerKey);
 			this.pause = restarts::current;
 			this.dispatcher = new ServerConnections(
 					name, replicas.apply(name), (required) -> ServerSession.open(name, scripts, check,

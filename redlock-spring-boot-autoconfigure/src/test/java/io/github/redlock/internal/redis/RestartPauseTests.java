@@ -6,9 +6,15 @@
 package io.github.redlock.internal.redis;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.github.redlock.internal.redis.DataMarker.Mark;
+import io.github.redlock.internal.redis.DataMarker.Reading;
+import io.github.redlock.internal.redis.DataMarker.Request;
 import io.github.redlock.internal.redis.script.ServerInfo;
 import io.github.redlock.support.LogCapture;
 import org.junit.jupiter.api.Test;
@@ -20,8 +26,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests for {@link RestartPause}. In the test data, the fields of the {@code INFO} reply
- * are separated by spaces instead of line breaks. The field {@code marker} stands for the
- * {@link DataMarker}.
+ * are separated by spaces instead of line breaks. The field {@code marker} names the copy
+ * of the data in which the server has its {@link DataMarker}.
  */
 class RestartPauseTests {
 
@@ -32,6 +38,8 @@ class RestartPauseTests {
 	private final AtomicLong clock = new AtomicLong();
 
 	private final AtomicInteger restarts = new AtomicInteger();
+
+	private final Map<String, ScriptedRedis> data = new HashMap<>();
 
 	private RestartPause pause = create(null, TTL);
 
@@ -50,21 +58,26 @@ class RestartPauseTests {
 					still loading the AOF,   aof_enabled:1, run_id:b aof_enabled:0 loading:1,                                        false
 					no run ID,               aof_enabled:0, aof_enabled:0,                                                           false
 					long ago,                aof_enabled:0, run_id:b aof_enabled:0 uptime_in_seconds:31,                             false
+					has run alongside,       aof_enabled:0, run_id:b aof_enabled:0 uptime_in_seconds:32,                             true
 					perhaps not long ago,    aof_enabled:0, run_id:b aof_enabled:0 uptime_in_seconds:30,                             true
 					replica,                 aof_enabled:0, run_id:b aof_enabled:0 role:slave,                                       false
 					promotion,               aof_enabled:0, run_id:b second_repl_offset:90 total_net_repl_input_bytes:200,           false
+					copy of another master,  aof_enabled:0, run_id:b second_repl_offset:90 marker:new,                               true
+					moved marker,            aof_enabled:0, run_id:b second_repl_offset:90 marker:,                                  false
 					promotion on Redis 6.2,  aof_enabled:0, run_id:b second_repl_offset:90,                                          false
 					promotion without data,  aof_enabled:0, run_id:b second_repl_offset:1,                                           true
 					restart from a snapshot, aof_enabled:0, run_id:b second_repl_offset:90 total_net_repl_input_bytes:0,             true
 					""")
 	void pausesOnlyIfLocksMayHaveBeenLost(String name, String before, String after, boolean pauses) {
 		assertThat(connect("run_id:a " + before)).isFalse();
+		pass(TTL);
 		assertThat(connect(after)).isEqualTo(pauses);
 	}
 
 	@Test
 	void endsWhenUptimeExceedsTtlDespiteReconnections() {
 		connect("run_id:a aof_enabled:0");
+		pass(TTL);
 		assertThat(LogCapture.during(() -> {
 			connect("run_id:b aof_enabled:0 uptime_in_seconds:11");
 			this.clock.addAndGet(Duration.ofSeconds(20).toNanos() - 1);
@@ -73,6 +86,117 @@ class RestartPauseTests {
 		assertThat(this.pause.current(TTL).orElseThrow().failure().describe()).contains("another 1s");
 		this.clock.incrementAndGet();
 		assertThat(this.pause.current(TTL)).isEmpty();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, true", "2, false" })
+	void olderCopyOfAofPausesEvenIfOtherClientsHaveAdvancedItsMarker(int copied, boolean pauses) {
+		connect("run_id:a");
+		advance(info("run_id:a marker:kept"), false);
+		copy("backup", copied);
+		for (int i = 0; i < 5; i++) {
+			send(info("marker:backup"), new Request("marker", "b", null, null, TTL));
+		}
+		assertThat(connect("run_id:b marker:backup")).isEqualTo(pauses);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false, false", "true, true" })
+	void laggingReplicaPausesOnlyIfItLacksAcknowledgedMark(boolean acknowledged, boolean pauses) {
+		connect("run_id:a");
+		advance(info("run_id:a marker:kept"), acknowledged);
+		copy("replica", 1);
+		assertThat(connect("run_id:b marker:replica" + PROMOTED)).isEqualTo(pauses);
+	}
+
+	@Test
+	void replicaNeedNotHaveReachedMasterThatHasReturnedWithItsAof() {
+		connect("run_id:a");
+		copy("replica", 1);
+		connect("run_id:b");
+		assertThat(connect("run_id:c marker:replica" + PROMOTED)).isFalse();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", PROMOTED })
+	void flushThatClientHasSeenCausesNoLaterPause(String fields) {
+		connect("run_id:a");
+		advance(info("run_id:a marker:kept"), true);
+		data("kept").wipe();
+		advance(info("run_id:a marker:kept"), false);
+		assertThat(connect("run_id:b" + fields)).isFalse();
+	}
+
+	@Test
+	void addressThatLeadsBackToPromotedMasterCausesNoPause() {
+		connect("run_id:a marker:former" + PROMOTED);
+		copy("kept", 1);
+		connect("run_id:b" + PROMOTED);
+		advance(info("run_id:b marker:kept"), true);
+		assertThat(connect("run_id:a marker:former" + PROMOTED)).isFalse();
+		assertThat(connect("run_id:b" + PROMOTED)).isFalse();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", PROMOTED })
+	void replacementCausesNoPauseIfClientHasBeenAwayForLongestPause(String fields) {
+		connect("run_id:a");
+		pass(ServerPolicy.MAX_PAUSE_FOR_TTL);
+		assertThat(connect("run_id:b marker:new uptime_in_seconds:999" + fields)).isFalse();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "kept, false", "new, true" })
+	void newMasterOfHashSlotMustHaveDataOfFormerMaster(String copy, boolean pauses) {
+		connect("run_id:a aof_enabled:0");
+		RestartPause former = this.pause;
+		this.pause = create(null, TTL);
+		this.pause.succeed(former);
+		assertThat(connect("run_id:b aof_enabled:0 marker:" + copy)).isEqualTo(pauses);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", PROMOTED })
+	void laterClientsJoinPauseWithoutProlongingIt(String fields) {
+		String emptied = "run_id:b marker:new" + fields;
+		connect("run_id:a");
+		RestartPause idle = this.pause;
+		this.pause = create(null, TTL);
+		connect("run_id:a");
+		pass(Duration.ofSeconds(1));
+		connect(emptied);
+		pass(TTL.minusSeconds(1));
+		for (RestartPause later : List.of(idle, create(null, TTL))) {
+			this.pause = later;
+			assertThat(connect(emptied + " uptime_in_seconds:30")).isTrue();
+			assertThat(later.current(TTL).orElseThrow().failure().describe()).contains("another 1s");
+		}
+	}
+
+	@Test
+	void clientThatHasConnectedBeforeNoticeJoinsPauseWithItsNextMark() {
+		connect("run_id:a");
+		RestartPause running = this.pause;
+		RestartPause early = create(null, TTL);
+		this.pause = early;
+		assertThat(connect("run_id:b marker:new")).isFalse();
+		this.pause = running;
+		connect("run_id:b marker:new");
+		this.pause = early;
+		advance(info("run_id:b marker:new"), false);
+		assertThat(early.current(TTL)).isPresent();
+	}
+
+	@Test
+	void markerRemembersOnlyLatestHundredProcesses() {
+		ServerInfo server = info("marker:kept");
+		for (int i = 0; i <= 100; i++) {
+			send(server, new Request("marker", "run" + i, null, null, TTL));
+		}
+		for (int i = 0; i < 2; i++) {
+			Request search = new Request("marker", "run100", new Mark("marker", "run" + i, 1), null, TTL);
+			assertThat(send(server, search).found()).isEqualTo(i > 0);
+		}
 	}
 
 	@Test
@@ -91,7 +215,7 @@ class RestartPauseTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "run_id:c master_replid2:before, false", "run_id:c master_replid2:after, true",
+	@CsvSource({ "run_id:c master_replid2:before marker:replica, false", "run_id:c master_replid2:after, true",
 			"run_id:b master_replid2:other, true" })
 	void promotionEndsPauseUnlessReplicaHasCopiedRestartedMaster(String promoted, boolean pauses) {
 		connect("run_id:a aof_enabled:0 master_replid:before");
@@ -105,7 +229,7 @@ class RestartPauseTests {
 		connect("run_id:b aof_enabled:0 master_replid:emptied");
 		connect("run_id:c aof_enabled:0 master_replid:again");
 		assertThat(connect("run_id:d master_replid2:emptied" + PROMOTED)).isTrue();
-		assertThat(connect("run_id:e master_replid2:complete" + PROMOTED)).isFalse();
+		assertThat(connect("run_id:e master_replid2:complete marker:replica" + PROMOTED)).isFalse();
 	}
 
 	@Test
@@ -114,7 +238,7 @@ class RestartPauseTests {
 		connect("run_id:b aof_enabled:0 master_replid:second");
 		this.clock.addAndGet(TTL.toNanos());
 		assertThat(connect("run_id:c aof_enabled:0 master_replid:third")).isTrue();
-		assertThat(connect("run_id:d master_replid2:second" + PROMOTED)).isFalse();
+		assertThat(connect("run_id:d master_replid2:second marker:replica" + PROMOTED)).isFalse();
 		assertThat(this.pause.current(TTL.multipliedBy(2))).isPresent();
 	}
 
@@ -122,9 +246,10 @@ class RestartPauseTests {
 	@CsvSource({ "run_id:a, false", "run_id:other, true" })
 	void promotionOfReplicaThatWasAddedLaterEndsPause(String reporter, boolean pauses) {
 		connect("run_id:a aof_enabled:0 master_replid:alone");
+		copy("replica", 1);
 		this.pause.refreshed(info(reporter), info("role:master master_replid:replicated"));
 		connect("run_id:b aof_enabled:0 master_replid:emptied");
-		assertThat(connect("run_id:c master_replid2:replicated" + PROMOTED)).isEqualTo(pauses);
+		assertThat(connect("run_id:c master_replid2:replicated marker:replica" + PROMOTED)).isEqualTo(pauses);
 	}
 
 	@ParameterizedTest
@@ -143,6 +268,7 @@ class RestartPauseTests {
 	@Test
 	void restartThatIsSeenLateStillDelaysLongLock() {
 		connect("run_id:a aof_enabled:0");
+		pass(Duration.ofSeconds(41));
 		assertThat(connect("run_id:b aof_enabled:0 uptime_in_seconds:41")).isFalse();
 		assertThat(this.pause.current(Duration.ofMinutes(1)).orElseThrow().failure().describe())
 			.contains("with a TTL of", "another 20s");
@@ -199,8 +325,37 @@ class RestartPauseTests {
 	/** Report a new connection, and return whether a pause is running. */
 	private boolean connect(String info) {
 		ServerInfo server = info(info + " marker:kept");
-		this.pause.connected(server, server.get("marker").orElse(null));
+		boolean usesMarker = this.pause.usesMarker(server);
+		Request search = usesMarker ? this.pause.search(server) : null;
+		this.pause.connected(server, (search != null) ? send(server, search) : null);
+		if (usesMarker) {
+			advance(server, false);
+		}
 		return this.pause.current(TTL).isPresent();
+	}
+
+	private void advance(ServerInfo server, boolean acknowledged) {
+		this.pause.advanced(server, send(server, this.pause.advance(server, "marker")), acknowledged);
+	}
+
+	private Reading send(ServerInfo server, Request request) {
+		return request.parse(server.get("marker").isEmpty() ? new IllegalStateException("NOPERM")
+				: ImmediateLockNode.run(request.invocation(), data(server.get("marker").orElseThrow())));
+	}
+
+	private ScriptedRedis data(String name) {
+		return this.data.computeIfAbsent(name, (_) -> new ScriptedRedis(() -> this.clock.get() / 1_000_000));
+	}
+
+	/** Let another copy of the data have a count for process {@code a}. */
+	private void copy(String name, int count) {
+		for (int i = 0; i < count; i++) {
+			send(info("marker:" + name), new Request("marker", "a", null, null, TTL));
+		}
+	}
+
+	private void pass(Duration time) {
+		this.clock.addAndGet(time.toNanos());
 	}
 
 }

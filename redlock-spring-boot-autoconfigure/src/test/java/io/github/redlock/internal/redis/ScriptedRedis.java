@@ -439,9 +439,9 @@ public final class ScriptedRedis implements RedisScriptingCommands {
 	private LuaValue range(String command, Entry set, Varargs args) {
 		Stream<String> members = switch (command) {
 			case "ZRANGE" -> {
-				int first = (args.checkint(3) < 0) ? set.members.size() - 1 : args.checkint(3);
-				int last = (args.checkint(4) < 0) ? set.members.size() - 1 : args.checkint(4);
-				yield set.members.stream().limit(last + 1).skip(Math.max(first, 0));
+				int first = (args.checkint(3) < 0) ? set.members.size() + args.checkint(3) : args.checkint(3);
+				int last = (args.checkint(4) < 0) ? set.members.size() + args.checkint(4) : args.checkint(4);
+				yield set.members.stream().limit(Math.max(last + 1, 0)).skip(Math.max(first, 0));
 			}
 			case "ZRANGEBYSCORE" -> set.between(set.members, args.arg(3), args.arg(4));
 			case "ZREVRANGEBYSCORE" -> set.between(set.members.descendingSet(), args.arg(4), args.arg(3));

@@ -127,7 +127,7 @@ public final class SessionLockNode extends ScriptLockNode {
 		disconnect();
 		this.connection = this.opener.get();
 		this.session = ServerSession.open("node", () -> this.connection, this.check, this.topology, this.replicas,
-				this.pause, new DataMarker(this.keys.markerKey()));
+				this.pause, new DataMarker(this.keys::markerKey));
 		this.pipeline.connected(Pipeline.Target.SINGLE_REQUESTS);
 		this.onProgress.run();
 	}

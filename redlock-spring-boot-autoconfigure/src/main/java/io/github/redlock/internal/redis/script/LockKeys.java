@@ -83,12 +83,12 @@ public final class LockKeys {
 
 	/** Return the key that shows whether a server has kept its data. */
 	public String markerKey() {
-		return this.prefix + ReservedPrefixes.FENCE + "0}:marker";
+		return this.prefix + ReservedPrefixes.FENCE + "0}:data-marker";
 	}
 
 	/** Return such a key for the shard that serves the given hash slot. */
 	public String markerKey(int slot) {
-		return fenceKey(slot) + ":marker";
+		return fenceKey(slot) + ":data-marker";
 	}
 
 	/**
