@@ -92,19 +92,25 @@ class ClusterIdentityIT {
 	}
 
 	@Test
-	void followsSeedToRebuiltClusterAndWarns() {
+	void followsSeedToRebuiltClusterAfterPause() {
 		RedisCluster rebuilt = this.opened.add(new RedisCluster());
 		assertThat(warningsDuring((redlock) -> {
 			IntStream.range(0, 3).mapToObj(this.cluster::server).forEach(RedisServer::kill);
 			this.seed.setTarget(rebuilt.server(0).port());
+			await().atMost(Duration.ofSeconds(30))
+				.untilAsserted(() -> assertThatExceptionOfType(NoQuorumException.class)
+					.isThrownBy(() -> redlock.acquire(RESOURCE))
+					.withMessageContaining("whose data it lacks"));
 			assertLocksOn(rebuilt.server(1), redlock);
 		})).filteredOn((warning) -> warning.contains("different cluster")).hasSize(1);
 	}
 
 	private List<String> warningsDuring(Consumer<Redlock> change) {
+		// The TTL shortens the pause of a rebuilt cluster.
 		return LogCapture.during(() -> new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
 			.withPropertyValues("redlock.client-type=" + this.client, "redlock.wait-for-replicas=0",
+					"redlock.ttl=5s",
 					"redlock.nodes[0].cluster.nodes=127.0.0.1:" + this.seed.port())
 			.run((context) -> {
 				assertLocksOn(this.cluster.server(1), context.getBean(Redlock.class));

@@ -26,6 +26,8 @@ import io.github.redlock.internal.redis.script.QueryCall;
 import io.github.redlock.internal.redis.topology.ClusterConnector;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -47,6 +49,8 @@ class ClusterDispatcherTests {
 	private final AtomicLong clock = new AtomicLong();
 
 	private volatile boolean down;
+
+	private volatile boolean replaced;
 
 	private final ClusterDispatcher dispatcher = new ClusterDispatcher(connector(), this.keys,
 			new ServerCheck(TestConnections.DEFAULT_POLICY, new ServerIdentities(), false),
@@ -75,6 +79,16 @@ class ClusterDispatcherTests {
 		}
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void shardsPauseOnlyIfAnotherClusterHasReplacedTheirs(boolean replaced) {
+		this.replaced = replaced;
+		assertThat(succeeds(LockScript.PING, HEALTHY)).isTrue();
+		assertThat(this.dispatcher.restartPause(Duration.ZERO).isPresent()).isEqualTo(replaced);
+		this.clock.addAndGet(TestConnections.DEFAULT_POLICY.defaultTtl().toNanos());
+		assertThat(this.dispatcher.restartPause(Duration.ZERO)).isEmpty();
+	}
+
 	private boolean succeeds(LockScript script, Address shard) {
 		QueryCall call = new QueryCall(script, List.of(this.keys.probeKey(slotsOf(shard).nextSetBit(0))));
 		this.dispatcher.send(call);
@@ -90,8 +104,12 @@ class ClusterDispatcherTests {
 	private ClusterConnector connector() {
 		ClusterConnector connector = mock();
 		given(connector.node()).willReturn("node");
-		given(connector.readTopology(any(), any()))
-			.willReturn(Map.of(HEALTHY, slotsOf(HEALTHY), FAILING, slotsOf(FAILING)));
+		given(connector.readTopology(any(), any(), any())).willAnswer((call) -> {
+			if (this.replaced) {
+				call.<Runnable>getArgument(2).run();
+			}
+			return Map.of(HEALTHY, slotsOf(HEALTHY), FAILING, slotsOf(FAILING));
+		});
 		for (Address shard : List.of(HEALTHY, FAILING)) {
 			DriverConnection connection = mock();
 			given(connection.send(any(), any()))

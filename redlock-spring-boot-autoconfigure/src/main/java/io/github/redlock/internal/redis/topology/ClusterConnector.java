@@ -38,7 +38,8 @@ import org.springframework.util.StringUtils;
  * <p>
  * A server of another cluster can take over an address, and would grant every lock a
  * second time. A server is therefore used only if it knows a node ID of the latest
- * topology, or if IDs are not available. Thread-safe.
+ * topology, or if IDs are not available. Another cluster at a seed is accepted if no known
+ * server responds, because the cluster may have been rebuilt. Thread-safe.
  *
  * @see <a href="https://redis.io/docs/latest/commands/cluster-slots/">CLUSTER SLOTS</a>
  */
@@ -77,8 +78,9 @@ public final class ClusterConnector {
 	 * Return the hash slots of each master that serves any. This method blocks.
 	 * @param healthy the servers to ask first
 	 * @param failed the servers to ask last
+	 * @param onReplacement called before the servers of another cluster are accepted
 	 */
-	public Map<Address, BitSet> readTopology(List<Address> healthy, List<Address> failed) {
+	public Map<Address, BitSet> readTopology(List<Address> healthy, List<Address> failed, Runnable onReplacement) {
 		return this.connector.withSettings((settings) -> {
 			Stream<Address> candidates = Stream.concat(shuffled(healthy), candidates(settings))
 				.sorted(Comparator.comparing(failed::contains));
@@ -98,8 +100,9 @@ public final class ClusterConnector {
 			catch (RuntimeException ex) {
 				Address seed = seeds(settings).filter(otherClusters::containsKey).findFirst().orElseThrow(() -> ex);
 				logger.warn("Redis node {} now uses a different cluster at {}, because no known server responds."
-						+ " Unless the cluster was rebuilt, locks can have two holders; stop all instances, correct the"
-						+ " address, and then start them again", node(), seed);
+						+ " It is treated like a server that has lost its data. Unless the cluster was rebuilt, stop all"
+						+ " instances, correct the address, and then start them again", node(), seed);
+				onReplacement.run();
 				return parse(Objects.requireNonNull(otherClusters.get(seed)), seed);
 			}
 		});
@@ -155,8 +158,7 @@ public final class ClusterConnector {
 	private static ConnectionFailure otherCluster(Address address) {
 		return new ConnectionFailure("server " + address
 				+ " now belongs to another cluster; stop that server, and restart the shard's own server with"
-				+ " its data. The replicas may have lost their locks, so wait for the longest TTL before you promote one"
-				+ " with CLUSTER FAILOVER FORCE", null);
+				+ " its data, or promote a replica with CLUSTER FAILOVER FORCE", null);
 	}
 
 	private Stream<Address> candidates(ConnectionSource settings) {

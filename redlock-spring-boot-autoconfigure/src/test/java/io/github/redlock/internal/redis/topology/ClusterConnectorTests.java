@@ -48,6 +48,8 @@ class ClusterConnectorTests {
 
 	private ClusterConnector cluster;
 
+	private int replacements;
+
 	@BeforeEach
 	void readFirstTopology() {
 		ConnectionSource settings = mock();
@@ -76,11 +78,13 @@ class ClusterConnectorTests {
 		report(SEED, OTHER, "other");
 		report(MEMBER, MEMBER, "known");
 		assertThat(LogCapture.during(() -> assertThat(masters()).containsExactly(MEMBER))).isEmpty();
+		assertThat(this.replacements).isZero();
 		this.servers.remove(MEMBER);
 		assertThat(LogCapture.during(() -> {
 			assertThat(masters()).containsExactly(OTHER);
 			assertThat(masters()).containsExactly(OTHER);
 		})).singleElement().asString().contains("different cluster");
+		assertThat(this.replacements).isOne();
 	}
 
 	@Test
@@ -106,7 +110,7 @@ class ClusterConnectorTests {
 	}
 
 	private Set<Address> masters() {
-		return this.cluster.readTopology(List.of(SEED), List.of()).keySet();
+		return this.cluster.readTopology(List.of(SEED), List.of(), () -> this.replacements++).keySet();
 	}
 
 	/** Let a server report that one master has all slots. */
