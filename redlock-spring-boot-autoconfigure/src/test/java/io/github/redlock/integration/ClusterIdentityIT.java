@@ -109,8 +109,7 @@ class ClusterIdentityIT {
 		// The TTL shortens the pause of a rebuilt cluster.
 		return LogCapture.during(() -> new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(RedlockAutoConfiguration.class))
-			.withPropertyValues("redlock.client-type=" + this.client, "redlock.wait-for-replicas=0",
-					"redlock.ttl=5s",
+			.withPropertyValues("redlock.client-type=" + this.client, "redlock.wait-for-replicas=0", "redlock.ttl=5s",
 					"redlock.nodes[0].cluster.nodes=127.0.0.1:" + this.seed.port())
 			.run((context) -> {
 				assertLocksOn(this.cluster.server(1), context.getBean(Redlock.class));

@@ -224,7 +224,7 @@ public final class PauseSimulation implements LongFunction<String> {
 			CompletableFuture<Boolean> work = new CompletableFuture<>();
 			CompletableFuture<Boolean> job = this.clients.get(0).redlock.usingAsync("job", options(true), (_) -> work);
 			advance(this.random.nextLong(1000, TTL.toMillis()));
-			restart(this.servers, Restart.EMPTY, this.random.nextLong(2000));
+			restart(this.servers, Restart.EMPTY, this.random.nextLong(2 * TTL.toMillis()));
 			if (enters(this.clients.get(1), "job", TTL.multipliedBy(2))) {
 				fail("overlap: a job that has lost its lock is started again");
 			}

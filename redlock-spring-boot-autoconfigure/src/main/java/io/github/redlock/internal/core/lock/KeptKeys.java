@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * them or their release was forced. After the pause, it only extends them. It gives up
  * when too many nodes deny a request.
  * <p>
+ * If the node is down for so long that the lock expires, nothing is sent until a pause
+ * begins. The keys then get a new lock value, because the release of the former one can
+ * still be on its way.
+ * <p>
  * Requests are sent while holding the monitor of the lock, so none follows the release.
  */
 final class KeptKeys {
@@ -37,7 +41,11 @@ final class KeptKeys {
 
 	private final NodeGroup nodes;
 
-	private final LockValue lockValue;
+	private final Supplier<String> values;
+
+	private final LockValue original;
+
+	private final boolean expired;
 
 	private final Duration ttl;
 
@@ -56,16 +64,19 @@ final class KeptKeys {
 
 	/**
 	 * Create an instance without sending a request.
+	 * @param expired whether the lock has expired, and its keys have been released
 	 * @param ttl the TTL of the lock, which determines the length of a pause
 	 * @param periodNanos the interval between renewals
 	 * @param timeToKeep returns the TTL for the next request. Less than a millisecond
 	 * ends the requests
 	 */
-	KeptKeys(Object monitor, NodeGroup nodes, LockValue lockValue, Duration ttl, long periodNanos,
+	KeptKeys(Object monitor, LockContext context, LockValue original, boolean expired, Duration ttl, long periodNanos,
 			Supplier<Duration> timeToKeep) {
 		this.monitor = monitor;
-		this.nodes = nodes;
-		this.lockValue = lockValue;
+		this.nodes = context.nodes();
+		this.values = context.values();
+		this.original = original;
+		this.expired = expired;
 		this.ttl = ttl;
 		this.periodNanos = periodNanos;
 		this.timeToKeep = timeToKeep;
@@ -84,11 +95,34 @@ final class KeptKeys {
 				return;
 			}
 			this.timer = this.nodes.time.schedule(this.periodNanos / TRIES_PER_PERIOD, this::keep);
-			if (last == null || !last.isWon() || this.nodes.time.nanoTime() - last.start >= this.periodNanos) {
-				VotingRound next = this.nodes.open(command, this.lockValue.request().withTtl(wanted), this.lockValue,
-						null);
+			boolean due = (last == null) ? !this.expired || command == LockCommand.REPAIR
+					: !last.isWon() || this.nodes.time.nanoTime() - last.start >= this.periodNanos;
+			if (due) {
+				LockValue value = (last != null) ? last.lockValue : firstValue();
+				VotingRound next = this.nodes.open(command, value.request().withTtl(wanted), value, null);
 				this.latest = next;
 				this.nodes.sendToAll(next);
+			}
+		}
+	}
+
+	private LockValue firstValue() {
+		return this.expired ? new LockValue(this.original.request().withValue(this.values.get()),
+				this.nodes.time.nanoTime(), this.nodes.members.size()) : this.original;
+	}
+
+	/**
+	 * Delete the keys.
+	 * @param releaseOriginal releases the lock's own value, which readers can share
+	 */
+	void release(Runnable releaseOriginal) {
+		synchronized (this.monitor) {
+			stop();
+			if (!this.expired) {
+				releaseOriginal.run();
+			}
+			else if (this.latest != null) {
+				this.nodes.releaseInBackground(this.latest.lockValue);
 			}
 		}
 	}

@@ -85,6 +85,11 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 				this.ticket);
 	}
 
+	public LockRequest withValue(String value) {
+		return new LockRequest(this.resources, value, this.ttl, this.token, this.block, this.maxHolders, this.index,
+				this.ticket);
+	}
+
 	public LockRequest withTokens(long token, int block) {
 		return new LockRequest(this.resources, this.value, this.ttl, token, block, this.maxHolders, this.index,
 				this.ticket);

@@ -38,8 +38,8 @@ import org.springframework.util.StringUtils;
  * <p>
  * A server of another cluster can take over an address, and would grant every lock a
  * second time. A server is therefore used only if it knows a node ID of the latest
- * topology, or if IDs are not available. Another cluster at a seed is accepted if no known
- * server responds, because the cluster may have been rebuilt. Thread-safe.
+ * topology, or if IDs are not available. Another cluster at a seed is accepted if no
+ * known server responds, because the cluster may have been rebuilt. Thread-safe.
  *
  * @see <a href="https://redis.io/docs/latest/commands/cluster-slots/">CLUSTER SLOTS</a>
  */

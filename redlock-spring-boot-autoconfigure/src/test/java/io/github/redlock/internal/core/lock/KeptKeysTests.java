@@ -26,6 +26,7 @@ import io.github.redlock.support.FakeLockNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.data.redis.core.script.DigestUtils;
 
@@ -54,6 +55,22 @@ class KeptKeysTests {
 				assertThat(lock.isValid()).isFalse();
 				advance(TTL.multipliedBy(3));
 				assertThat(this.node.valueOf("a")).isEqualTo(lock.value());
+			}
+		}));
+		assertGoneForGood();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void lockThatHasExpiredInOutageGetsKeyOnlyIfServerPauses(boolean pauses) {
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.redlock.run("a", RENEWED, (lock) -> {
+			this.node.refuse(true);
+			advance(TTL.multipliedBy(2));
+			assertThat(lock.isValid()).isFalse();
+			this.node.refuse(false).restart(pauses ? TTL : Duration.ZERO);
+			for (int i = 0; i < 3; i++) {
+				advance(TTL.minusSeconds(1));
+				assertThat(this.node.valueOf("a") != null).isEqualTo(pauses);
 			}
 		}));
 		assertGoneForGood();
