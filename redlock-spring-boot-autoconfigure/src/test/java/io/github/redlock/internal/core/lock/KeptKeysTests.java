@@ -32,7 +32,6 @@ import org.springframework.data.redis.core.script.DigestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** Tests for {@link KeptKeys}. */
 class KeptKeysTests {
@@ -95,7 +94,8 @@ class KeptKeysTests {
 
 	static Stream<Consumer<LockHandle>> holderThatKnowsOfLossCanAcquireAgainWithoutRelease() {
 		return Stream.of(LockHandle::isValid, LockHandle::lost, LockHandle::remainingValidity,
-				(lock) -> catchThrowable(lock::ensureValid), (lock) -> catchThrowable(lock::extend));
+				(lock) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::ensureValid),
+				(lock) -> assertThatExceptionOfType(LockLostException.class).isThrownBy(lock::extend));
 	}
 
 	@ParameterizedTest
