@@ -203,8 +203,8 @@ public record RedlockStatus(String name, int quorum, List<NodeStatus> nodes, Lis
 		QUARANTINED,
 
 		/**
-		 * The server may have lost locks in a restart, and grants no new lock until those
-		 * have expired. The node stays available for held locks.
+		 * The server may have lost locks in a restart or a failover, and grants no new
+		 * lock until those have expired. The node stays available for held locks.
 		 */
 		RESTARTED,
 

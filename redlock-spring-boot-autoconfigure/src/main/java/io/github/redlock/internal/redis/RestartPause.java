@@ -48,9 +48,9 @@ import org.slf4j.Logger;
  * each test.</li>
  * <li>Both the server and its predecessor write each lock to an AOF, and the server has
  * this client's latest mark in its {@link DataMarker}.</li>
- * <li>The server is a <em>successor</em>, that is, a promoted replica or the new master
- * of a hash slot, and has the latest mark that replicas must have received. Its address
- * does not show a promotion, because an endpoint keeps its address in a failover, and a
+ * <li>The server is a <em>successor</em>, such as a promoted replica or the new master of
+ * a hash slot, and has the latest mark that replicas must have received. Its address does
+ * not show a promotion, because an endpoint keeps its address in a failover, and a
  * restarted pod can get a new one. A running pause continues if the replica may have
  * copied the restarted master.</li>
  * </ul>
@@ -134,8 +134,16 @@ final class RestartPause {
 	}
 
 	private boolean isSuccessor(ServerInfo server) {
-		return this.latest != null && (this.inherited || (server.isPromoted()
-				&& !isSamePromotion(server, this.latest.info) && !isSamePromotion(server, this.former)));
+		Master previous = this.latest;
+		if (previous == null || this.inherited) {
+			return previous != null;
+		}
+		// A managed service can hide a promotion, but no restart overlaps its
+		// predecessor.
+		boolean overlaps = !server.isSameProcess(previous.info) && startOf(server).at - previous.markedAt < 0
+				&& isRecent(previous) && this.replicated != null;
+		return (server.isPromoted() || overlaps) && !isSamePromotion(server, previous.info)
+				&& !isSamePromotion(server, this.former);
 	}
 
 	private static boolean isSamePromotion(ServerInfo server, @Nullable ServerInfo other) {
@@ -183,9 +191,7 @@ final class RestartPause {
 			boolean kept = search != null && search.found() && !server.losesWritesInRestart()
 					&& !previous.info.losesWritesInRestart();
 			if (!kept && (this.former == null || !server.isSameProcess(this.former))) {
-				// A server that has run alongside its predecessor has not restarted.
-				boolean replaces = master.start.at - previous.markedAt < 0 && isRecent(previous);
-				addLoss(previous.replicationId, replaces ? replacementOf(previous, search) : master.start);
+				addLoss(previous.replicationId, master.start);
 			}
 			this.onRestart.run();
 		}

@@ -58,7 +58,8 @@ class RestartPauseTests {
 					still loading the AOF,   aof_enabled:1, run_id:b aof_enabled:0 loading:1,                                        false
 					no run ID,               aof_enabled:0, aof_enabled:0,                                                           false
 					long ago,                aof_enabled:0, run_id:b aof_enabled:0 uptime_in_seconds:31,                             false
-					has run alongside,       aof_enabled:0, run_id:b aof_enabled:0 uptime_in_seconds:32,                             true
+					hidden promotion,        aof_enabled:0, run_id:b aof_enabled:0 uptime_in_seconds:32,                             false
+					older empty server,      aof_enabled:0, run_id:b aof_enabled:0 uptime_in_seconds:32 marker:new,                  true
 					perhaps not long ago,    aof_enabled:0, run_id:b aof_enabled:0 uptime_in_seconds:30,                             true
 					replica,                 aof_enabled:0, run_id:b aof_enabled:0 role:slave,                                       false
 					promotion,               aof_enabled:0, run_id:b second_repl_offset:90 total_net_repl_input_bytes:200,           false
