@@ -65,7 +65,8 @@ class SentinelNodeIT {
 		Jedis administrator = this.opened.add(former.connect());
 		await().until(() -> administrator.info("replication").contains("connected_slaves:0"));
 		List<SentinelProcess> sentinels = sentinels(former, former, former);
-		runner(driver, ports(sentinels)).run((context) -> {
+		// The next master would pause, because it lacks the locks of the former one.
+		runner(driver, ports(sentinels)).withPropertyValues("redlock.restart-quarantine=0").run((context) -> {
 			Redlock redlock = context.getBean(Redlock.class);
 			awaitLockOn(former, redlock, Duration.ofSeconds(10));
 			sentinels.subList(1, 3).forEach((sentinel) -> sentinel.name(next.port()));
