@@ -113,7 +113,13 @@ final class InMemoryLockNode implements LockNode, NotificationSource, Inspectabl
 	private Vote acquire(LockRequest request, List<Resource> all) {
 		Vote rejection = reject(request, all, (each) -> !each.isEligible(request));
 		if (rejection != null) {
-			all.forEach((each) -> each.setWaiting(request, !each.isEligible(request) || each.isIndexTaken(request)));
+			// As on Redis, a large request waits only at its first busy resource.
+			boolean mayQueue = true;
+			for (Resource each : all) {
+				boolean waits = mayQueue && (!each.isEligible(request) || each.isIndexTaken(request));
+				each.setWaiting(request, waits);
+				mayQueue = mayQueue && (!waits || all.size() <= LockRequest.MAX_SMALL_WORK);
+			}
 			return rejection;
 		}
 		long counter = request.resources().stream().mapToLong(this::fencingCounterOf).max().orElse(0);

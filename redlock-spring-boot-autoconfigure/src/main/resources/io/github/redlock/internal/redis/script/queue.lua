@@ -3,7 +3,7 @@
 
 -- Part of the LOCK script (see LockScript.java for all files). It follows holders.lua. It uses:
 --   request.lua: keys, resources, permits, waiter, lifetime
---   holders.lua: MAX_EXPIRED
+--   holders.lua: MAX_EXPIRED, callIfTypeMatches
 --
 -- This file defines the functions that manage the queue of waiters for a resource. Waiters are ordered by ticket. A
 -- ticket is a number that represents the waiter's arrival time. The queue can cause a request to be rejected but never
@@ -76,6 +76,11 @@ local function dequeue(queue, name)
 		redis.call('ZREM', queue.key, WAITERS.prefix .. name, WRITERS.prefix .. name, BLOCKED.prefix .. name,
 			DEADLINE .. name)
 	end
+end
+
+-- Return whether the caller is in the queue of a resource. This is much cheaper than reading that queue.
+local function isQueued(resource)
+	return callIfTypeMatches('ZSCORE', keys[resources + resource], WAITERS.prefix .. waiter)
 end
 
 -- Read the queue of a resource, remove its expired waiters, and return a table that describes the queue.

@@ -554,6 +554,32 @@ public abstract class LockNodeContract {
 		delete("a");
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "32, false", "33, true" })
+	void onlyLargeWaiterIsOvertakenBehindItsFirstBusyResource(int size, boolean overtaken) {
+		LockRequest holder = waiter(1, 1, 0, "r1", "r2");
+		acquire(holder);
+		assertThat(acquire(largeWaiter(2, size))).isInstanceOf(Vote.Held.class);
+		release(holder);
+		assertThat(acquire(waiter(3, 1, 0, "r1"))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(waiter(4, 1, 0, "r2"))).isInstanceOf(overtaken ? Vote.Granted.class : Vote.Held.class);
+	}
+
+	@Test
+	void largeWaiterLeavesItsQueueIfAnEarlierResourceBecomesBusy() {
+		LockRequest holder = waiter(1, 1, 0, "r20");
+		acquire(holder);
+		acquire(largeWaiter(2, 33));
+		acquire(waiter(3, 1, 0, "r1"));
+		release(holder);
+		assertThat(acquire(largeWaiter(2, 33))).isInstanceOf(Vote.Held.class);
+		assertThat(acquire(waiter(4, 1, 0, "r20"))).isInstanceOf(Vote.Granted.class);
+	}
+
+	private static LockRequest largeWaiter(long ticket, int size) {
+		return waiter(ticket, 1, 0, IntStream.range(0, size).mapToObj((i) -> "r" + i).toArray(String[]::new));
+	}
+
 	@Test
 	void grantsLockToWaitersInTicketOrder() {
 		enqueue(writer(100), writer(9));
