@@ -8,6 +8,8 @@ package io.github.redlock.database;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -174,6 +176,17 @@ class FencingTableCreationIT {
 				Wirings.inTransaction(unaware.getBean(JdbcTransactionManager.class), () -> book(unaware));
 			}));
 			assertFenced(shop(this.database), this.database, TABLE);
+		}
+
+		@Test
+		void retrySucceedsIfInstanceWithFastClockHasCreatedLostTable() {
+			long bound = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now().plus(1, ChronoUnit.HOURS));
+			this.admin.execute("CREATE TABLE " + TABLE + COLUMNS.replaceFirst("\\)$",
+					", CONSTRAINT redlock_lowest_token_" + bound + " CHECK (token <= 2 OR token >= " + bound + "))"));
+			shop(this.database).run((context) -> {
+				assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(() -> book(context));
+				book(context);
+			});
 		}
 
 		@Test

@@ -31,10 +31,11 @@ public final class FencingErrors {
 				cause));
 	}
 
-	/** See {@link FencingTable#checkAgain}. */
+	/** Lose a lock whose token is below the {@link LowestToken}, and learn that bound. */
 	static RuntimeException olderThanTable(DefaultLockHandle lock, DataAccessException cause) {
 		String reason = "it was acquired before the lost fencing table was created again, so the token of a later"
-				+ " holder may be gone. If a new lock fails too, check the clocks";
+				+ " holder may be gone, or the clock of the instance that created the table was ahead. Retry with a new lock";
+		LowestToken.of(SqlErrors.find(cause)).ifPresent(lock::learnToken);
 		lock.lose(reason, null);
 		return RetryEvidence.undoneByRollback(
 				new OptimisticLockingFailureException("Cannot fence " + lock.resources() + ": " + reason, cause));
