@@ -49,9 +49,7 @@ final class Pipeline {
 	/**
 	 * The {@linkplain ScriptCall#weight() weight} at which a batch takes no more small
 	 * calls, and likewise no more large ones. Its replies are delivered together, so a
-	 * server that needed seconds for a batch would seem silent. A first batch of single
-	 * locks must also fit into the socket's send buffer, because a write has no timeout
-	 * and no thread is reading yet.
+	 * server that needed seconds for a batch would seem silent.
 	 */
 	static final int MAX_BATCH = 256;
 

@@ -29,6 +29,7 @@ import io.github.redlock.internal.core.node.VoteCallback;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.Topology;
 import io.github.redlock.internal.redis.driver.Wait;
+import io.github.redlock.internal.redis.driver.WriteTimeout;
 import io.github.redlock.internal.redis.replica.ReplicaRequirement;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
@@ -58,6 +59,8 @@ class ServerDispatcherTests {
 	private final AtomicLong clock = new AtomicLong();
 
 	private volatile CompletableFuture<Void> writable = CompletableFuture.completedFuture(null);
+
+	private final WriteTimeout writeTimeout = new WriteTimeout(Duration.ofMillis(80));
 
 	private ServerDispatcher dispatcher = dispatcher(0);
 
@@ -314,6 +317,25 @@ class ServerDispatcherTests {
 	}
 
 	@Test
+	void largeWriteThatMakesNoProgressTimesOut() throws Exception {
+		establishConnection();
+		CompletableFuture<Void> blocked = new CompletableFuture<>();
+		this.writable = blocked;
+		CompletableFuture<Vote> stuck = send(LockCommand.ACQUIRE, "a".repeat(10_000));
+		this.sent.take();
+		this.writable = CompletableFuture.completedFuture(null);
+		await().pollInterval(Duration.ofMillis(10)).until(() -> {
+			this.clock.addAndGet(Duration.ofMillis(10).toNanos());
+			return stuck.isDone();
+		});
+		assertUnreachable(stuck);
+		establishConnection();
+		assertThat(this.closedConnections).hasValue(0);
+		blocked.complete(null);
+		await().until(() -> this.closedConnections.get() == 1);
+	}
+
+	@Test
 	void closeRejectsNewCallsAndStillSendsQueuedCalls() throws Exception {
 		send(LockCommand.ACQUIRE);
 		SentBatch first = this.sent.take();
@@ -390,6 +412,11 @@ class ServerDispatcherTests {
 			@Override
 			public boolean canSendAhead() {
 				return true;
+			}
+
+			@Override
+			public WriteTimeout writeTimeout() {
+				return ServerDispatcherTests.this.writeTimeout;
 			}
 
 			@Override

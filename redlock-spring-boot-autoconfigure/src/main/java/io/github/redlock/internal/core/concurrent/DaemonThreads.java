@@ -52,6 +52,11 @@ public final class DaemonThreads {
 		return submit((work) -> create(name, work).start(), task);
 	}
 
+	/** Like {@link #tryStart(String, Runnable)}, but for a thread that is not started. */
+	public static boolean tryStart(Thread thread) {
+		return submit((_) -> thread.start(), thread);
+	}
+
 	/** Create an executor that runs tasks in order, on a thread that ends when idle. */
 	static ThreadPoolExecutor singleThread(String name, Duration idleTime) {
 		return new ThreadPoolExecutor(0, 1, idleTime.toNanos(), TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>(),

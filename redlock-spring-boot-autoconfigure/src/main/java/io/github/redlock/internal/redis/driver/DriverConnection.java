@@ -56,6 +56,11 @@ public abstract class DriverConnection implements AutoCloseable {
 		return !isStale();
 	}
 
+	/** Return the limit for {@link #send}, or {@code null} if that never blocks. */
+	public @Nullable WriteTimeout writeTimeout() {
+		return null;
+	}
+
 	/**
 	 * Run the {@code INFO} command and return the lines of its output, or return the
 	 * exception if the command fails.

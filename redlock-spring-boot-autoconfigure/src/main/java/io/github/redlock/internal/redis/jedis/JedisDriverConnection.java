@@ -16,6 +16,7 @@ import io.github.redlock.internal.core.concurrent.DaemonThreads;
 import io.github.redlock.internal.core.concurrent.SystemTimeSource;
 import io.github.redlock.internal.redis.driver.DriverConnection;
 import io.github.redlock.internal.redis.driver.Wait;
+import io.github.redlock.internal.redis.driver.WriteTimeout;
 import io.github.redlock.internal.redis.script.ConnectionFailure;
 import io.github.redlock.internal.redis.script.Invocation;
 import io.github.redlock.internal.redis.script.LockKeys;
@@ -59,6 +60,8 @@ final class JedisDriverConnection extends DriverConnection {
 
 	private final Connection socket;
 
+	private volatile @Nullable WriteTimeout writeTimeout;
+
 	/**
 	 * Create a connection.
 	 * @param jedis an open socket that belongs to no pool
@@ -69,9 +72,15 @@ final class JedisDriverConnection extends DriverConnection {
 		this.socket = jedis.getConnection();
 	}
 
-	/** Replace the timeout of the connection handshake. */
+	/** Replace the timeout of the connection handshake, and apply it to writes too. */
 	void setReadTimeout(Duration timeout) {
 		this.socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+		this.writeTimeout = new WriteTimeout(timeout);
+	}
+
+	@Override
+	public @Nullable WriteTimeout writeTimeout() {
+		return this.writeTimeout;
 	}
 
 	@Override
@@ -161,9 +170,18 @@ final class JedisDriverConnection extends DriverConnection {
 		socket.getMany(0);
 	}
 
-	/** Avoid the copy that Jedis makes of every other kind of argument. */
-	private static Rawable raw(String text) {
-		return () -> LockKeys.bytes(text);
+	/**
+	 * Avoid the copy that Jedis makes of every other kind of argument. Jedis asks for the
+	 * bytes when it has written the preceding argument, which shows the progress.
+	 */
+	private Rawable raw(String text) {
+		WriteTimeout timeout = this.writeTimeout;
+		return () -> {
+			if (timeout != null) {
+				timeout.recordProgress();
+			}
+			return LockKeys.bytes(text);
+		};
 	}
 
 	private static List<?> read(Connection socket, int scripts, @Nullable Wait wait) {
