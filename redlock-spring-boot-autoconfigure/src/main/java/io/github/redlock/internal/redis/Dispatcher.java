@@ -26,6 +26,10 @@ interface Dispatcher {
 	/** See {@link LockNode#isDelayed()}. */
 	boolean isDelayed();
 
+	/** See {@link LockNode#afterFullHeap()}. */
+	default void afterFullHeap() {
+	}
+
 	/** Return whether the node is a Redis Cluster. */
 	default boolean isCluster() {
 		return false;

@@ -82,6 +82,11 @@ final class MovingSlots {
 		}
 	}
 
+	/** Schedule another retry for each slot, in case its timer was lost. */
+	void afterFullHeap() {
+		this.waiting.keySet().forEach(this::schedule);
+	}
+
 	private void schedule(int slot) {
 		CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
 			.execute(() -> retry(slot));
@@ -90,7 +95,10 @@ final class MovingSlots {
 	private void retry(int slot) {
 		List<ScriptCall> calls;
 		synchronized (this) {
-			calls = Objects.requireNonNull(this.waiting.put(slot, new ArrayList<>()));
+			calls = this.waiting.replace(slot, new ArrayList<>());
+		}
+		if (calls == null) {
+			return;
 		}
 		try {
 			this.onProgress.run();

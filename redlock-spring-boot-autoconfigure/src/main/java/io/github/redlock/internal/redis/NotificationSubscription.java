@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.core.concurrent.DaemonThreads;
+import io.github.redlock.internal.core.concurrent.FullHeap;
 import io.github.redlock.internal.core.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.core.node.NotificationSource;
 import io.github.redlock.internal.redis.driver.DriverConnection;
@@ -71,7 +72,7 @@ final class NotificationSubscription implements Cancellable {
 		this.channel = channel;
 		this.listener = listener;
 		this.denials = denials;
-		DaemonThreads.create("redlock-subscribe-" + node, this::run).start();
+		DaemonThreads.create("redlock-subscribe-" + node, FullHeap.restarting(this::run)).start();
 	}
 
 	private void run() {

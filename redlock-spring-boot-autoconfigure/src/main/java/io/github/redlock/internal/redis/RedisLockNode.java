@@ -119,6 +119,11 @@ final class RedisLockNode extends ScriptLockNode implements MembershipStore, Not
 	}
 
 	@Override
+	public void afterFullHeap() {
+		this.dispatcher.afterFullHeap();
+	}
+
+	@Override
 	public boolean isDelayed() {
 		return this.dispatcher.isDelayed();
 	}

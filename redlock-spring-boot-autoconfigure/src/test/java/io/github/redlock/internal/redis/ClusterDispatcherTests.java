@@ -23,6 +23,7 @@ import io.github.redlock.internal.redis.replica.ReplicaRequirement;
 import io.github.redlock.internal.redis.script.LockKeys;
 import io.github.redlock.internal.redis.script.LockScript;
 import io.github.redlock.internal.redis.script.QueryCall;
+import io.github.redlock.internal.redis.script.ScriptCall;
 import io.github.redlock.internal.redis.topology.ClusterConnector;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
+import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.timeout;
+import static org.mockito.Mockito.verify;
 
 /**
  * Tests for {@link ClusterDispatcher}.
@@ -51,6 +55,8 @@ class ClusterDispatcherTests {
 	private volatile boolean down;
 
 	private volatile boolean replaced;
+
+	private volatile boolean topologyFails;
 
 	private final ClusterDispatcher dispatcher = new ClusterDispatcher(connector(), this.keys,
 			new ServerCheck(TestConnections.DEFAULT_POLICY, new ServerIdentities(), false),
@@ -89,6 +95,17 @@ class ClusterDispatcherTests {
 		assertThat(this.dispatcher.restartPause(Duration.ZERO)).isEmpty();
 	}
 
+	@Test
+	void topologyIsStillLoadedAfterItsThreadHasRunOutOfMemory() {
+		ScriptCall unlucky = mock(QueryCall.class);
+		willThrow(new OutOfMemoryError("simulated")).given(unlucky).fail(any());
+		this.topologyFails = true;
+		this.dispatcher.send(unlucky);
+		verify(unlucky, timeout(20_000)).fail(any());
+		this.topologyFails = false;
+		assertThat(succeeds(LockScript.PING, HEALTHY)).isTrue();
+	}
+
 	private boolean succeeds(LockScript script, Address shard) {
 		QueryCall call = new QueryCall(script, List.of(this.keys.probeKey(slotsOf(shard).nextSetBit(0))));
 		this.dispatcher.send(call);
@@ -107,6 +124,9 @@ class ClusterDispatcherTests {
 		given(connector.readTopology(any(), any(), any())).willAnswer((call) -> {
 			if (this.replaced) {
 				call.<Runnable>getArgument(2).run();
+			}
+			if (this.topologyFails) {
+				throw new OutOfMemoryError("simulated");
 			}
 			return Map.of(HEALTHY, slotsOf(HEALTHY), FAILING, slotsOf(FAILING));
 		});

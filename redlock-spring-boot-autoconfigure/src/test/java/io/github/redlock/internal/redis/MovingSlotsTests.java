@@ -49,6 +49,18 @@ class MovingSlotsTests {
 		assertThat(first.result.getNow(null)).isInstanceOf(Vote.Failed.class);
 	}
 
+	@Test
+	void additionalRetrySendsNoCallTwice() {
+		QueryCall first = call("a");
+		QueryCall later = call("b");
+		synchronized (this.moving) {
+			this.moving.retryLater(first, new IllegalStateException("TRYAGAIN"));
+			this.moving.afterFullHeap();
+			this.moving.retryLater(later, new IllegalStateException("TRYAGAIN"));
+		}
+		await().untilAsserted(() -> assertThat(this.sent).containsExactly(first, later));
+	}
+
 	private static QueryCall call(String key) {
 		return new QueryCall(LockScript.PING, List.of(key));
 	}

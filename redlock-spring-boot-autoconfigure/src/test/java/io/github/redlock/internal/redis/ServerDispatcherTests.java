@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -296,6 +297,61 @@ class ServerDispatcherTests {
 		CompletableFuture<Vote> queued = send(LockCommand.ACQUIRE);
 		first.replies.completeExceptionally(new LinkageError("simulated"));
 		assertUnreachable(queued);
+		establishConnection();
+	}
+
+	@Test
+	void recoveryThatRunsOutOfMemoryIsRepeated() throws Exception {
+		AtomicInteger failures = new AtomicInteger();
+		close();
+		this.dispatcher = dispatcher(0, new DispatcherListener() {
+
+			@Override
+			public void onProgress() {
+			}
+
+			@Override
+			public void onConnectionFailure(Vote.Failed failure) {
+				if (failures.incrementAndGet() < 3) {
+					throw new OutOfMemoryError("simulated");
+				}
+			}
+
+		});
+		CompletableFuture<Vote> vote = send(LockCommand.ACQUIRE);
+		this.sent.take().replies.completeExceptionally(new OutOfMemoryError("simulated"));
+		assertUnreachable(vote);
+		establishConnection();
+		assertThat(this.closedConnections).hasValue(1);
+	}
+
+	@Test
+	void errorOnWriterThreadReplacesConnection() throws Exception {
+		establishConnection();
+		send(LockCommand.ACQUIRE);
+		SentBatch first = this.sent.take();
+		AtomicBoolean full = new AtomicBoolean(true);
+		LockRequest request = new LockRequest(List.of("b"), "v", Duration.ofSeconds(1), 1);
+		this.dispatcher
+			.send(new VoteCall(new LockKeys(""), new LockMessage(LockCommand.ACQUIRE, request), new VoteCallback() {
+
+				@Override
+				public void accept(Vote received) {
+				}
+
+				@Override
+				public boolean isExpired() {
+					if (full.getAndSet(false)) {
+						throw new OutOfMemoryError("simulated");
+					}
+					return false;
+				}
+
+			}));
+		this.clock.addAndGet(Duration.ofMillis(50).toNanos());
+		await().untilFalse(full);
+		first.grant();
+		await().until(() -> this.closedConnections.get() == 1);
 		establishConnection();
 	}
 

@@ -28,8 +28,8 @@ import org.slf4j.helpers.MessageFormatter;
 public final class BackgroundLogger extends LegacyAbstractLogger {
 
 	/** The end of a message about an error that the library does not expect. */
-	public static final String REPORT_BUG = ". If the JVM has run out of memory or threads, restart this instance."
-			+ " Otherwise, report a bug with the stack trace";
+	public static final String REPORT_BUG = ". Unless the JVM has run out of memory or threads,"
+			+ " report a bug with the stack trace";
 
 	private static final long serialVersionUID = 1L;
 
@@ -64,7 +64,7 @@ public final class BackgroundLogger extends LegacyAbstractLogger {
 	@Override
 	protected void handleNormalizedLoggingCall(Level level, @Nullable Marker marker, String pattern,
 			@Nullable Object @Nullable [] arguments, @Nullable Throwable error) {
-		if (pending.get() >= CAPACITY) {
+		if (writer.getQueue().size() >= CAPACITY) {
 			dropped.incrementAndGet();
 			return;
 		}

@@ -33,10 +33,16 @@ public final class CoalescingTimer {
 		if (!this.set.compareAndSet(false, true)) {
 			return false;
 		}
-		this.scheduler.accept(delayNanos, () -> {
+		try {
+			this.scheduler.accept(delayNanos, () -> {
+				this.set.set(false);
+				this.task.run();
+			});
+		}
+		catch (OutOfMemoryError ex) {
 			this.set.set(false);
-			this.task.run();
-		});
+			throw ex;
+		}
 		return true;
 	}
 

@@ -122,6 +122,11 @@ public final class Relay {
 		}
 	}
 
+	/** Replace the thread if it has ended, and has left steps in the queue. */
+	void afterFullHeap() {
+		start(Relay::isCurrentThread);
+	}
+
 	/** Let the thread end when it is idle. Later steps still run. */
 	void close() {
 		this.thread.setCorePoolSize(0);

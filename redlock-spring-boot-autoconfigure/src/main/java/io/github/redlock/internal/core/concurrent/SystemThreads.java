@@ -93,6 +93,14 @@ public final class SystemThreads implements Threads, AutoCloseable {
 	}
 
 	@Override
+	public void afterFullHeap() {
+		this.relay.afterFullHeap();
+		this.callbacks.afterFullHeap();
+		this.deliveries.afterFullHeap();
+		this.lossCallbacks.afterFullHeap();
+	}
+
+	@Override
 	public void close() {
 		// Do not shut down the callback pools, because lost locks and failed
 		// acquisitions must still be reported. Let their idle threads end quickly

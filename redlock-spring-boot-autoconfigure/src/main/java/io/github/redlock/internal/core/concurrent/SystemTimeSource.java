@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.core.concurrent;
 
+import java.lang.invoke.MethodHandles;
 import java.time.Instant;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -21,6 +22,10 @@ import org.slf4j.Logger;
 public final class SystemTimeSource implements TimeSource, AutoCloseable {
 
 	private static final Logger logger = BackgroundLogger.of(SystemTimeSource.class);
+
+	static {
+		FullHeap.prepare(MethodHandles.lookup(), FullHeap.class);
+	}
 
 	private final ScheduledThreadPoolExecutor timer = thread("redlock-timer");
 
@@ -44,17 +49,36 @@ public final class SystemTimeSource implements TimeSource, AutoCloseable {
 	}
 
 	private static Cancellable schedule(ScheduledThreadPoolExecutor thread, long delayNanos, Runnable task) {
-		Future<?> scheduled = thread.schedule(() -> runSafely(task), delayNanos, TimeUnit.NANOSECONDS);
+		Future<?> scheduled = thread.schedule(() -> runSafely(thread, task), delayNanos, TimeUnit.NANOSECONDS);
 		return () -> scheduled.cancel(false);
 	}
 
-	private static void runSafely(Runnable task) {
+	private static void runSafely(ScheduledThreadPoolExecutor thread, Runnable task) {
 		try {
 			task.run();
 		}
 		catch (Throwable ex) {
-			logger.error("An internal timer task failed; other tasks are not affected" + BackgroundLogger.REPORT_BUG,
-					ex);
+			if (FullHeap.hasCaused(ex)) {
+				repeat(thread, task);
+			}
+			else {
+				logger.error(
+						"An internal timer task failed; other tasks are not affected" + BackgroundLogger.REPORT_BUG,
+						ex);
+			}
+		}
+	}
+
+	/** Most tasks schedule their own next run, so a dropped one would end them all. */
+	private static void repeat(ScheduledThreadPoolExecutor thread, Runnable task) {
+		while (true) {
+			try {
+				schedule(thread, FullHeap.RETRY_NANOS, task);
+				return;
+			}
+			catch (OutOfMemoryError _) {
+				FullHeap.backOff();
+			}
 		}
 	}
 

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -106,6 +106,11 @@ public final class EventDispatcher {
 		}
 	}
 
+	/** Repeat what a full heap may have interrupted. This is always harmless. */
+	public void afterFullHeap() {
+		this.recipients.values().forEach((each) -> each.forEach(Recipient::schedule));
+	}
+
 	public boolean hasListener(Class<? extends RedlockEvent> type) {
 		return this.recipients.containsKey(type);
 	}
@@ -171,8 +176,10 @@ public final class EventDispatcher {
 
 		private final Executor executor;
 
-		/** Completes when the most recently submitted event has been delivered. */
-		private CompletionStage<?> last = CompletableFuture.completedFuture(true);
+		private final Queue<LazyEvent> queue = new ConcurrentLinkedQueue<>();
+
+		/** Whether the executor has the task that delivers the oldest event. */
+		private final AtomicBoolean scheduled = new AtomicBoolean();
 
 		// The counters need no monitor, because a custom executor can deliver events on
 		// virtual threads, which must not queue ahead of an I/O thread.
@@ -188,8 +195,9 @@ public final class EventDispatcher {
 
 		private synchronized void submit(LazyEvent event, boolean droppable) {
 			if (this.pending.get() < CAPACITY || !droppable) {
+				this.queue.add(event);
 				this.pending.incrementAndGet();
-				this.last = this.last.thenRunAsync(() -> deliver(event), this.executor);
+				schedule();
 			}
 			else if (this.dropped.incrementAndGet() == 1) {
 				logger.warn(
@@ -199,14 +207,43 @@ public final class EventDispatcher {
 			}
 		}
 
+		private void schedule() {
+			if (!this.queue.isEmpty() && this.scheduled.compareAndSet(false, true)) {
+				try {
+					this.executor.execute(this::deliverOldest);
+				}
+				catch (RuntimeException | Error _) {
+					// The lock must not be affected. The next event tries again.
+					this.scheduled.set(false);
+				}
+			}
+		}
+
+		private void deliverOldest() {
+			try {
+				LazyEvent oldest = this.queue.poll();
+				if (oldest != null) {
+					deliver(oldest);
+				}
+			}
+			finally {
+				this.scheduled.set(false);
+				schedule();
+			}
+		}
+
 		private void deliver(LazyEvent event) {
+			int remaining;
 			try {
 				this.listener.onEvent(event.get());
 			}
 			catch (Throwable ex) {
 				logger.warn("Listener {} failed; the lock is not affected", name(), ex);
 			}
-			long missed = (this.pending.decrementAndGet() == 0) ? this.dropped.getAndSet(0) : 0;
+			finally {
+				remaining = this.pending.decrementAndGet();
+			}
+			long missed = (remaining == 0) ? this.dropped.getAndSet(0) : 0;
 			if (missed > 0) {
 				logger.info("Listener {} has caught up; {} events were dropped", name(), missed);
 			}

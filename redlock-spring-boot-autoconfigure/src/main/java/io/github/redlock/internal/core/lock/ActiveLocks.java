@@ -65,6 +65,8 @@ public final class ActiveLocks {
 
 	private final Executor executor;
 
+	final Leftovers leftovers = new Leftovers();
+
 	/**
 	 * The failure of all further acquisitions, or {@code null} while locks are granted.
 	 */
@@ -183,6 +185,11 @@ public final class ActiveLocks {
 	/** Repair each held lock or report its loss, because a node has restarted. */
 	public void verifyKeys() {
 		held().forEach(Holder::verifyKeys);
+	}
+
+	void afterFullHeap() {
+		this.held.keySet().forEach(Holder::afterFullHeap);
+		this.waiting.keySet().forEach(Waiter::afterFullHeap);
 	}
 
 	public List<Waiter> waiting() {
@@ -328,6 +335,9 @@ public final class ActiveLocks {
 		 */
 		void abort(Reason reason, String detail);
 
+		/** Check the state again, in case a wakeup was lost. */
+		void afterFullHeap();
+
 	}
 
 	/** A held lock. */
@@ -351,6 +361,9 @@ public final class ActiveLocks {
 
 		/** See {@link LockRepair#verify()}. */
 		void verifyKeys();
+
+		/** Repeat the extension in progress, in case it was lost. */
+		void afterFullHeap();
 
 		/** Report the lock as lost and delete its keys, unless it has ended. */
 		void lose(String reason, @Nullable Throwable cause);

@@ -117,6 +117,9 @@ public final class Membership implements ActiveLocks.KeyListener {
 
 	private long evaluated;
 
+	/** The latest heartbeat whose successor is scheduled. */
+	private long followedUp;
+
 	private int reached;
 
 	private boolean changing;
@@ -276,7 +279,7 @@ public final class Membership implements ActiveLocks.KeyListener {
 	}
 
 	private synchronized void finish(long number, long sentAt, Map<MembershipStore, Reply> replies) {
-		if (number > this.evaluated && this.state != State.STOPPED) {
+		if (number == this.sequence && number > this.followedUp && this.state != State.STOPPED) {
 			this.evaluated = number;
 			try {
 				evaluate(replies);
@@ -284,6 +287,7 @@ public final class Membership implements ActiveLocks.KeyListener {
 			finally {
 				long interval = (this.state == State.STARTING) ? this.periodNanos / STARTUP_RATE : this.periodNanos;
 				this.nodes.time.schedule(sentAt + interval - this.nodes.time.nanoTime(), this::beat);
+				this.followedUp = number;
 			}
 		}
 	}

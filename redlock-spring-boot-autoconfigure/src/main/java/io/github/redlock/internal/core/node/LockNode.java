@@ -49,6 +49,10 @@ public interface LockNode extends AutoCloseable {
 	default void linger() {
 	}
 
+	/** Repeat what a full heap may have interrupted. This is always harmless. */
+	default void afterFullHeap() {
+	}
+
 	/** Return an {@link Inspectable} that reads the locks on this node. */
 	default Inspectable inspector() {
 		throw new UnsupportedOperationException("Node " + name() + " cannot be inspected");

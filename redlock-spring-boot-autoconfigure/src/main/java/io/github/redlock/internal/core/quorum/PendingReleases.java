@@ -131,6 +131,12 @@ final class PendingReleases {
 		}
 	}
 
+	/** Stop waiting for the batch in flight, which may have been lost. */
+	synchronized void afterFullHeap() {
+		this.sending = false;
+		resendLater();
+	}
+
 	/**
 	 * Send the next batch of releases immediately, unless a batch is already in flight.
 	 */

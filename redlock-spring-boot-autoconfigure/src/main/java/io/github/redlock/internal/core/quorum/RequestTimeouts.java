@@ -6,12 +6,14 @@
 package io.github.redlock.internal.core.quorum;
 
 import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeoutException;
 
 import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.internal.core.concurrent.Nanos;
 import io.github.redlock.internal.core.concurrent.TimeSource;
+import io.github.redlock.internal.core.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.core.node.LockNode;
 import io.github.redlock.internal.core.node.Vote;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +51,13 @@ public final class RequestTimeouts {
 
 	private final long maxDelayNanos;
 
-	/** The requests from the oldest unanswered one onward. Later ones may be settled. */
-	private final Deque<Request> unanswered = new ArrayDeque<>();
+	/**
+	 * The requests from the oldest unanswered one onward. Later ones may be settled. An
+	 * {@code ArrayDeque} would lose all of them if it had no memory to grow.
+	 */
+	private final Queue<Request> unanswered = new ConcurrentLinkedQueue<>();
+
+	private @Nullable Cancellable timer;
 
 	private boolean ticking;
 
@@ -114,7 +121,11 @@ public final class RequestTimeouts {
 		request.deliver(vote);
 	}
 
-	private synchronized void scheduleTick() {
+	/** Set the timer for the oldest request, instead of any earlier timer. */
+	synchronized void scheduleTick() {
+		if (this.timer != null) {
+			this.timer.cancel();
+		}
 		long clock = clock();
 		long now = this.time.nanoTime();
 		this.pausedNanos = now - clock;
@@ -123,7 +134,7 @@ public final class RequestTimeouts {
 		if (oldest != null) {
 			long delay = Math.max(Math.min(dueAt(oldest) - clock, this.expectedNanos / TICKS_PER_EXPECTED_RESPONSE), 0);
 			this.nextTickAt = now + delay;
-			this.time.schedule(delay, this::tick);
+			this.timer = this.time.schedule(delay, this::tick);
 		}
 	}
 

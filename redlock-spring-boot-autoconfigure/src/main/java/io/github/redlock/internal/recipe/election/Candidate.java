@@ -5,6 +5,7 @@
 
 package io.github.redlock.internal.recipe.election;
 
+import java.lang.invoke.MethodHandles;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -21,7 +22,9 @@ import io.github.redlock.LockRunnable;
 import io.github.redlock.event.LeaderElectedEvent;
 import io.github.redlock.event.LeaderRevokedEvent;
 import io.github.redlock.internal.core.concurrent.DaemonThreads;
+import io.github.redlock.internal.core.concurrent.FullHeap;
 import io.github.redlock.internal.core.concurrent.Nanos;
+import io.github.redlock.internal.core.lock.LockState;
 import io.github.redlock.internal.core.lock.Release;
 import io.github.redlock.internal.core.options.MessageValues;
 import io.github.redlock.internal.core.quorum.NodeGroup;
@@ -45,6 +48,13 @@ final class Candidate {
 	private static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(30).toNanos();
 
 	private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
+
+	/** A literal would be allocated at its first use, when the heap may be full. */
+	private static final String ON_REVOKED = "onRevoked";
+
+	static {
+		FullHeap.prepare(MethodHandles.lookup(), End.class);
+	}
 
 	private static final Logger logger = LoggerFactory.getLogger(LeaderElection.class);
 
@@ -94,7 +104,7 @@ final class Candidate {
 		this.withdrawnAt = this.nodes.time.nanoTime();
 		this.active = active;
 		if (active && this.thread == null) {
-			Thread created = DaemonThreads.create("redlock-leader-" + this.displayName, this::run);
+			Thread created = DaemonThreads.create("redlock-leader-" + this.displayName, FullHeap.restarting(this::run));
 			created.setContextClassLoader(this.classLoader);
 			created.start();
 			this.thread = created;
@@ -195,8 +205,7 @@ final class Candidate {
 				return lead(lock);
 			}
 			finally {
-				setInterruptible(false);
-				new Release(lock.state()).run(Duration.ZERO);
+				release(lock.state());
 			}
 		}
 		catch (RuntimeException | Error ex) {
@@ -212,15 +221,43 @@ final class Candidate {
 		}
 	}
 
+	private void release(LockState lock) {
+		setInterruptible(false);
+		try {
+			new Release(lock).run(Duration.ZERO);
+		}
+		catch (OutOfMemoryError ex) {
+			lock.orphan();
+			throw ex;
+		}
+	}
+
 	private boolean lead(DefaultLockHandle lock) {
 		long start = this.nodes.time.nanoTime();
 		lock.markScoped();
 		LeadershipTerm current = new LeadershipTerm(lock.state(), this.callbacks.margin, this.nodes.time);
+		Runnable revoked = this.callbacks.onRevoked;
+		LockRunnable<Exception> onRevoked = (revoked != null) ? (_) -> revoked.run() : null;
 		if (!beginTerm(current)) {
 			return !this.active;
 		}
 		logger.info("Elected leader of '{}'", this.displayName);
 		this.nodes.events.fire(LeaderElectedEvent.class, (set) -> new LeaderElectedEvent(set, this.name));
+		End end;
+		try {
+			end = serve(current, lock);
+		}
+		finally {
+			// After an error too, the leader's work must stop before the lock is
+			// released.
+			current.end(End.FAILED);
+			setInterruptible(false);
+			invoke(ON_REVOKED, onRevoked, lock);
+		}
+		return end.isPlanned() || this.nodes.time.nanoTime() - start >= MAX_BACKOFF_NANOS;
+	}
+
+	private End serve(LeadershipTerm current, DefaultLockHandle lock) {
 		if (!invoke("onElected", this.callbacks.onElected, lock)) {
 			current.end(End.FAILED);
 		}
@@ -230,9 +267,7 @@ final class Candidate {
 			.log("No longer the leader of '{}': {}", this.displayName, end.description);
 		this.nodes.events.fire(LeaderRevokedEvent.class,
 				(set) -> new LeaderRevokedEvent(set, this.name, end.description));
-		Runnable revoked = this.callbacks.onRevoked;
-		invoke("onRevoked", (revoked != null) ? (_) -> revoked.run() : null, lock);
-		return end.isPlanned() || this.nodes.time.nanoTime() - start >= MAX_BACKOFF_NANOS;
+		return end;
 	}
 
 	private synchronized boolean beginTerm(LeadershipTerm next) {

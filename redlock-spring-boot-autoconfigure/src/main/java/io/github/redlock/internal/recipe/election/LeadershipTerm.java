@@ -55,8 +55,8 @@ final class LeadershipTerm {
 		long interval = Math.max(nanosLeft() / 2, MIN_INTERVAL_NANOS);
 		this.time.schedule(Math.min(interval, MAX_INTERVAL_NANOS), () -> {
 			if (isActive()) {
-				scheduleConfirmation();
 				this.lock.renewNow();
+				scheduleConfirmation();
 			}
 		});
 	}

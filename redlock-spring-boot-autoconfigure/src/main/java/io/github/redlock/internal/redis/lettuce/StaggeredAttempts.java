@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.core.concurrent.DaemonThreads;
+import io.github.redlock.internal.core.concurrent.FullHeap;
 
 /**
  * Opens a connection with a client whose timeouts the library cannot set. If an endpoint
@@ -46,7 +47,7 @@ final class StaggeredAttempts {
 				}
 			}
 			catch (RuntimeException | Error ex) {
-				first.completeExceptionally(ex);
+				FullHeap.fail(first, ex);
 			}
 		};
 		for (int i = 0; i < MAX_ATTEMPTS && !first.isDone(); i++) {

@@ -289,10 +289,10 @@ public final class TableOpening {
 	/** Slow down, because each attempt can add to the log of the pool or the database. */
 	private synchronized void retry(long delay) {
 		if (this.nextRetry != null) {
-			this.nextRetry = null;
 			this.hurried = false;
 			start();
-			scheduleRetry(Math.clamp(delay + delay / 4, MIN_DELAY_NANOS, MAX_DELAY_NANOS));
+			long next = Math.clamp(delay + delay / 4, MIN_DELAY_NANOS, MAX_DELAY_NANOS);
+			this.nextRetry = this.time.schedule(next, () -> retry(next));
 		}
 	}
 

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.github.redlock.internal.core.concurrent.TimeSource.Cancellable;
 import org.assertj.core.data.Offset;
@@ -43,6 +44,24 @@ class SystemTimeSourceTests {
 		this.time.schedule(1, () -> daemon
 			.complete(Thread.currentThread().isDaemon() && Thread.currentThread().getName().equals("redlock-timer")));
 		assertThat(daemon.get(1, TimeUnit.MINUTES)).isTrue();
+	}
+
+	@Test
+	void repeatsOnlyTaskThatHasRunOutOfMemory() throws Exception {
+		AtomicInteger broken = new AtomicInteger();
+		AtomicInteger starved = new AtomicInteger();
+		CompletableFuture<Integer> repeated = new CompletableFuture<>();
+		this.time.schedule(0, () -> {
+			broken.incrementAndGet();
+			throw new IllegalStateException("simulated failure");
+		});
+		this.time.schedule(1, () -> {
+			if (starved.incrementAndGet() == 1) {
+				throw new InternalError(new OutOfMemoryError("simulated"));
+			}
+			repeated.complete(broken.get());
+		});
+		assertThat(repeated.get(20, TimeUnit.SECONDS)).isOne();
 	}
 
 	@Test
