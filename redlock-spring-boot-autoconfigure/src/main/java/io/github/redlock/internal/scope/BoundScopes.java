@@ -107,7 +107,8 @@ public final class BoundScopes {
 	 * lock is lost.
 	 */
 	public void hideDuring(Runnable action) {
-		new ScopeStack(innermostFirst().toList()).forbidRetry();
+		// An earlier call has already marked the scopes around one that it has marked.
+		innermostFirst().takeWhile((scope) -> !scope.isRetryForbidden()).forEach(LockScope::forbidRetry);
 		SCOPES.set(this.scopes.headMap(mark(), false));
 		try {
 			action.run();

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockNotAcquiredException;
@@ -132,9 +133,21 @@ public final class RetryEvidence {
 		findCause(failure).ifPresent((cause) -> of(cause).ofWork.add(scope.handle().mayHaveCommitted));
 	}
 
-	/** Record that an exception leaves an annotated method. */
-	public static void leaves(Throwable failure, Method method) {
-		findCause(failure).map(BY_FAILURE::get).ifPresent((evidence) -> evidence.method = method);
+	/**
+	 * Record that an exception leaves an annotated method.
+	 * @param passesEntity tests whether an argument is an entity. A rollback detaches it
+	 * and keeps its changes, so a retry would store nothing, or store them twice
+	 */
+	public static void leaves(Throwable failure, Method method, BooleanSupplier passesEntity) {
+		Throwable cause = findCause(failure).orElse(null);
+		RetryEvidence evidence = (cause != null) ? BY_FAILURE.get(cause) : null;
+		if (evidence != null) {
+			evidence.method = method;
+			boolean untouched = cause instanceof LockNotAcquiredException && evidence.ofWork.isEmpty();
+			if (!untouched && passesEntity.getAsBoolean()) {
+				evidence.ofWork.add(UNKNOWN);
+			}
+		}
 	}
 
 	/** Record that an exception leaves work whose commits the library cannot see. */

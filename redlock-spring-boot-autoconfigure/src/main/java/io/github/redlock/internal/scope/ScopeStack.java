@@ -42,7 +42,7 @@ public record ScopeStack(List<LockScope> scopes) {
 
 	/** Record that work is about to commit without these scopes seeing it. */
 	public void forbidRetry() {
-		locks().forEach((lock) -> lock.mayHaveCommitted.set(true));
+		this.scopes.forEach(LockScope::forbidRetry);
 	}
 
 	boolean covers(List<String> resources) {

@@ -193,6 +193,17 @@ class SafeToRetryIT {
 		}
 
 		@Test
+		void forbidsRetryWithEntityThatRollbackHasDetached() {
+			inView(() -> {
+				assertSafe(LockContentionException.class, () -> service().with("busy", item(), this::loseLock));
+				assertThat(catchThrowable(() -> service().with("item", item(), this::loseLock)))
+					.isInstanceOf(LockLostException.class)
+					.matches((ex) -> !SafeToRetry.after(ex));
+				assertSafe(LockLostException.class, () -> service().with("item", 1L, this::loseLock));
+			});
+		}
+
+		@Test
 		void forbidsRetryIfTransactionCommitsDespiteFailure() {
 			assertUnsafeAfterSale(RuntimeException.class, () -> {
 				AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -450,6 +461,12 @@ class SafeToRetryIT {
 		@DistributedLock(key = "item", fenced = false)
 		public Mono<String> inPipeline(Runnable body) {
 			return Mono.fromRunnable(body);
+		}
+
+		@DistributedLock(key = "#key", waitTimeString = "1s")
+		@Transactional
+		public void with(String key, Object argument, Runnable body) {
+			body.run();
 		}
 
 		@DistributedLock(key = "item", condition = "false")
