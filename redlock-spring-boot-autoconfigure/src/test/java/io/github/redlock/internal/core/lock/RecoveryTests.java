@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 import io.github.redlock.LockHandle;
@@ -22,6 +23,8 @@ import io.github.redlock.internal.core.concurrent.Threads;
 import io.github.redlock.internal.core.concurrent.TimeSource;
 import io.github.redlock.internal.core.quorum.ManagedNode;
 import io.github.redlock.internal.scope.DefaultLockHandle;
+import io.github.redlock.internal.scope.LockScope;
+import io.github.redlock.internal.scope.ThreadScopes;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
 import io.github.redlock.support.TestClients;
@@ -31,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 /** Tests for {@link Recovery}, and for the steps that it completes. */
@@ -89,6 +93,21 @@ class RecoveryTests {
 		assertThat(application.cluster.holding("a")).isZero();
 		application.verify();
 		assertThat(application.events.events("lost")).isEmpty();
+	}
+
+	@Test
+	void errorOfWorkDoesNotEndLockThatTransactionKeeps() {
+		Application application = new Application(false);
+		AtomicReference<LockScope> kept = new AtomicReference<>();
+		assertThatExceptionOfType(OutOfMemoryError.class)
+			.isThrownBy(() -> application.redlock.run("a", WAITING, (_) -> {
+				kept.set(ThreadScopes.get().stack().scopes().getFirst());
+				kept.get().addReference();
+				throw new OutOfMemoryError("Requested array size exceeds VM limit");
+			}));
+		application.heap.pass(TTL.multipliedBy(2));
+		assertThat(kept.get().handle().isValid()).isTrue();
+		assertThat(kept.get().startRelease().await()).isNull();
 	}
 
 	@Test
