@@ -162,7 +162,10 @@ final class RestartPause {
 		}
 		Mark sought = server.isSameProcess(previous.info) ? null : previous.mark;
 		if (isSuccessor(server)) {
-			sought = isRecent(previous) ? this.replicated : null;
+			// A backup that was restored alongside the master looks like a hidden
+			// promotion.
+			boolean replica = server.isPromoted() || this.inherited;
+			sought = isRecent(previous) ? (replica ? this.replicated : previous.mark) : null;
 		}
 		return (sought != null) ? new Request(sought.key(), server.runId().orElseThrow(), sought, null, longestPause())
 				: null;

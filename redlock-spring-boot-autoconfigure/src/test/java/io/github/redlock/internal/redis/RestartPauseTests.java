@@ -102,6 +102,15 @@ class RestartPauseTests {
 	}
 
 	@ParameterizedTest
+	@CsvSource({ "1, true", "2, false" })
+	void serverThatHasRunAlongsidePausesUnlessItHasLatestMark(int copied, boolean pauses) {
+		connect("run_id:a");
+		advance(info("run_id:a marker:kept"), false);
+		copy("backup", copied);
+		assertThat(connect("run_id:b marker:backup uptime_in_seconds:99")).isEqualTo(pauses);
+	}
+
+	@ParameterizedTest
 	@CsvSource({ "false, false", "true, true" })
 	void laggingReplicaPausesOnlyIfItLacksAcknowledgedMark(boolean acknowledged, boolean pauses) {
 		connect("run_id:a");
