@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.redlock.internal.core.concurrent.TimeSource.Cancellable;
 import io.github.redlock.internal.core.node.LockCommand;
+import io.github.redlock.internal.core.node.Vote;
 import io.github.redlock.internal.core.quorum.LockValue;
 import io.github.redlock.internal.core.quorum.NodeGroup;
 import io.github.redlock.internal.core.quorum.VotingRound;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * node's pause ends after one TTL, and another instance would then start the job again.
  * During the pause, this class therefore sets the missing keys, unless another client has
  * them or their release was forced. After the pause, it only extends them. It gives up
- * when too many nodes deny a request.
+ * when too many nodes deny an extension, or still deny a repair at the end of the pause.
  * <p>
  * If the node is down for so long that the lock expires, nothing is sent until a pause
  * begins. The keys then get a new lock value, because the release of the former one can
@@ -62,6 +63,9 @@ final class KeptKeys {
 	@GuardedBy("monitor")
 	private boolean stopped;
 
+	@GuardedBy("monitor")
+	private long outageSeenAt;
+
 	/**
 	 * Create an instance without sending a request.
 	 * @param expired whether the lock has expired, and its keys have been released
@@ -80,6 +84,7 @@ final class KeptKeys {
 		this.ttl = ttl;
 		this.periodNanos = periodNanos;
 		this.timeToKeep = timeToKeep;
+		this.outageSeenAt = this.nodes.time.nanoTime();
 	}
 
 	/** Send a request if one is due, and schedule the next call. */
@@ -88,10 +93,10 @@ final class KeptKeys {
 			Duration wanted = Duration.ofMillis(this.timeToKeep.get().toMillis());
 			LockCommand command = this.nodes.hasPause(this.ttl) ? LockCommand.REPAIR : LockCommand.EXTEND;
 			VotingRound last = this.latest;
-			// A repair can still succeed if another restart has denied an extension.
-			boolean denied = last != null && last.isDenied()
-					&& (last.command == LockCommand.REPAIR || command == LockCommand.EXTEND);
-			if (this.stopped || denied || !wanted.isPositive()) {
+			// During a pause, a key from an old snapshot can deny a repair until it
+			// expires.
+			boolean denied = last != null && last.isDenied() && (command == LockCommand.EXTEND || isForcedOut(last));
+			if (this.stopped || denied || !wanted.isPositive() || (last == null && hasOutlivedOutage(command))) {
 				return;
 			}
 			this.timer = this.nodes.time.schedule(this.periodNanos / TRIES_PER_PERIOD, this::keep);
@@ -104,6 +109,25 @@ final class KeptKeys {
 				this.nodes.sendToAll(next);
 			}
 		}
+	}
+
+	/** A node reports a forced release as a holder without any remaining time. */
+	private static boolean isForcedOut(VotingRound repair) {
+		return repair.votesOf(Vote.Held.class).stream().anyMatch((vote) -> vote.remaining().isZero());
+	}
+
+	/**
+	 * Return whether the nodes have been granting locks again for one TTL. Others may
+	 * have used the resource since, so a later restart must not bring an expired lock
+	 * back.
+	 */
+	@GuardedBy("monitor")
+	private boolean hasOutlivedOutage(LockCommand command) {
+		long now = this.nodes.time.nanoTime();
+		if (command == LockCommand.REPAIR || this.nodes.outageNanos() >= 0) {
+			this.outageSeenAt = now;
+		}
+		return now - this.outageSeenAt > this.ttl.toNanos();
 	}
 
 	private LockValue firstValue() {

@@ -8,9 +8,9 @@
 --   queue.lua: dequeue, readQueue, advanceQueue
 --
 -- Restore the caller's lock on a node that is missing the lock, and raise the fencing counters to the caller's token.
--- The command locks either all of the resources or none of them. The client sends it only while its lock is valid, so
--- the caller is already the rightful holder. Neither earlier waiters nor a higher fencing counter can cause this
--- request to be rejected, but a forced release does (see inspect.lua).
+-- The command locks either all of the resources or none of them. The client sends it while its lock is valid, or while a
+-- restarted server pauses and the work of a lost lock goes on. Neither earlier waiters nor a higher fencing counter can
+-- cause this request to be rejected, but a forced release does (see inspect.lua).
 --
 -- The reply has one of the following statuses:
 --   GRANTED  The caller now holds all of the resources.

@@ -76,8 +76,29 @@ class KeptKeysTests {
 	}
 
 	@Test
+	void lockThatHasExpiredLongAgoDoesNotReturnAtLaterRestart() {
+		assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> this.redlock.run("a", RENEWED, (_) -> {
+			this.node.refuse(true);
+			advance(TTL.multipliedBy(2));
+			this.node.refuse(false);
+			advance(TTL.multipliedBy(3));
+			restart();
+			assertGoneForGood();
+		}));
+	}
+
+	@Test
+	void keyReplacesOneFromOldSnapshotOnceThatHasExpired() {
+		LockHandle lock = this.redlock.acquire("a", RENEWED);
+		this.node.restart(TTL).hold("a", "released after the snapshot", TTL.dividedBy(2));
+		advance(TTL.multipliedBy(3));
+		assertThat(this.node.valueOf("a")).isEqualTo(lock.value());
+	}
+
+	@Test
 	void keyStaysUntilReleaseIfHolderOfHandleDoesNotKnowOfLoss() {
 		LockHandle lock = acquireAndLose(RENEWED);
+		assertThat(lock.toString()).contains("LOST");
 		advance(TTL.multipliedBy(3));
 		assertThat(this.node.valueOf("a")).isEqualTo(lock.value());
 		assertThat(lock.release()).isFalse();
