@@ -15,7 +15,7 @@
 -- The reply has one of the following statuses:
 --   GRANTED  The caller now holds all of the resources.
 --   HELD     Another client holds one of the resources, or the caller's release was forced. The detail is the remaining
---            TTL of that lock in milliseconds.
+--            TTL of that lock in milliseconds, and 0 only after a forced release.
 --   TAKEN    The requested permit index is in use. The detail is a bitmap of the permits that are in use.
 function commands.REPAIR()
 	local locks, held = {}, nil
@@ -25,7 +25,7 @@ function commands.REPAIR()
 		if revoked and string.find(revoked, redis.sha1hex(value), 1, true) then
 			return { 'HELD', 0, 0 }
 		elseif conflicts(locks[i]) then
-			held = math.max(held or 0, remainingTtl(locks[i]))
+			held = math.max(held or 1, remainingTtl(locks[i]))
 		elseif isIndexTaken(locks[i]) then
 			return { 'TAKEN', 0, locks[i].bitmap }
 		end
