@@ -53,7 +53,7 @@ class HungHolderIT {
 		}
 
 		private String product() {
-			return this.database.url().split(":")[1];
+			return this.database.url().split(":", -1)[1];
 		}
 
 		private void hang(CompletableFuture<Void> hung, CompletableFuture<Void> resume) {
@@ -124,7 +124,7 @@ class HungHolderIT {
 			String[] sql = new ClassPathResource("blocking-session/" + product() + ".sql")
 				.getContentAsString(StandardCharsets.UTF_8)
 				.replace("KEY", key)
-				.split(";");
+				.split(";", -1);
 			boolean needsVictim = product().equals("mariadb") || (product().equals("postgresql") && !rowExists);
 			CompletableFuture<Void> victim = needsVictim ? inBackground(this::sellAsRival) : null;
 			// InnoDB refreshes its list of transactions only after 100ms without a

@@ -392,10 +392,12 @@ class SafeToRetryIT {
 
 		private Runnable randomCall(Random random, String id) {
 			Runnable fault = () -> {
-				switch (random.nextInt(10)) {
-					case 0 -> this.rival.forceRelease("item");
-					case 1 -> lockBusy();
-					default -> Thread.yield();
+				int draw = random.nextInt(10);
+				if (draw == 0) {
+					this.rival.forceRelease("item");
+				}
+				else if (draw == 1) {
+					lockBusy();
 				}
 			};
 			Runnable sale = both(both(fault, this::sell),
@@ -431,6 +433,7 @@ class SafeToRetryIT {
 		private static final long serialVersionUID = 1L;
 
 		@Override
+		@SuppressWarnings("ThrowableEqualsHashCode") // As Lombok and Kotlin do.
 		public int hashCode() {
 			throw new AssertionError("An entity's hash code can need a session");
 		}

@@ -9,16 +9,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.github.redlock.DistributedReentrantLock;
 import io.github.redlock.LockLostException;
 import io.github.redlock.LockOptions;
+import io.github.redlock.Redlock;
 import io.github.redlock.RedlockStatus.HolderState;
 import io.github.redlock.internal.client.DefaultRedlock;
 import io.github.redlock.internal.client.metrics.RedlockMetrics;
 import io.github.redlock.support.FakeCluster;
 import io.github.redlock.support.LogCapture;
+import io.github.redlock.test.InMemoryLocks;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -68,14 +72,25 @@ class LockUseTests {
 
 	@Test
 	void forgetsLostLockOfAbandonedFuture() {
-		var _ = this.redlock.usingAsync("a", LockOptions.builder().ttl(TTL).maxHold(TTL).build(),
-				(_) -> new CompletableFuture<>());
-		this.cluster.time().advance(Duration.ofMinutes(1));
-		assertThat(count("redlock.lost")).isOne();
-		await().untilAsserted(() -> {
-			System.gc();
-			assertThat(this.redlock.status().held()).isEmpty();
-		});
+		try (InMemoryLocks locks = InMemoryLocks.create()) {
+			Redlock client = locks.getRedlock();
+			AtomicReference<@Nullable CompletableFuture<String>> work = new AtomicReference<>();
+			startWork(client, work);
+			await().until(() -> work.get() != null);
+			locks.lose("a");
+			await().untilAsserted(
+					() -> assertThat(client.status().held()).extracting("state").containsExactly(HolderState.LOST));
+			work.set(null);
+			await().untilAsserted(() -> {
+				System.gc();
+				assertThat(client.status().held()).isEmpty();
+			});
+		}
+	}
+
+	/** Even an unnamed variable of the test would keep the result reachable. */
+	private static void startWork(Redlock client, AtomicReference<@Nullable CompletableFuture<String>> work) {
+		var _ = client.usingAsync("a", (_) -> work.updateAndGet((_) -> new CompletableFuture<>()));
 	}
 
 	@Test
