@@ -51,8 +51,9 @@ import org.slf4j.Logger;
  * <li>The server is a <em>successor</em>, such as a promoted replica or the new master of
  * a hash slot, and has the latest mark that replicas must have received. Its address does
  * not show a promotion, because an endpoint keeps its address in a failover, and a
- * restarted pod can get a new one. A running pause continues if the replica may have
- * copied the restarted master.</li>
+ * restarted pod can get a new one. If it hides its promotion, it needs the latest mark of
+ * all. A running pause continues if the replica may have copied the restarted
+ * master.</li>
  * </ul>
  * A quarantine removes these exceptions, because each can hide a loss. For example, a
  * host that crashes with {@code appendfsync everysec} can keep the latest mark, but not
@@ -164,7 +165,7 @@ final class RestartPause {
 		if (isSuccessor(server)) {
 			// A backup that was restored alongside the master looks like a hidden
 			// promotion.
-			boolean replica = server.isPromoted() || this.inherited;
+			boolean replica = server.isPromoted() || this.inherited || previous.mark == null;
 			sought = isRecent(previous) ? (replica ? this.replicated : previous.mark) : null;
 		}
 		return (sought != null) ? new Request(sought.key(), server.runId().orElseThrow(), sought, null, longestPause())

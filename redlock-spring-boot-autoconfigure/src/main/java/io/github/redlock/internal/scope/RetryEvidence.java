@@ -55,6 +55,9 @@ public final class RetryEvidence {
 	/** The annotated method that the exception has left most recently. */
 	private volatile @Nullable Method method;
 
+	/** Whether that method has received an entity. Its callers can load it again. */
+	private volatile boolean passesEntity;
+
 	private RetryEvidence() {
 	}
 
@@ -130,7 +133,10 @@ public final class RetryEvidence {
 
 	/** Record that an exception leaves the work of a scope. */
 	static void leaves(Throwable failure, LockScope scope) {
-		findCause(failure).ifPresent((cause) -> of(cause).ofWork.add(scope.handle().mayHaveCommitted));
+		findCause(failure).map(RetryEvidence::of).ifPresent((evidence) -> {
+			evidence.ofWork.add(scope.handle().mayHaveCommitted);
+			evidence.passesEntity = false;
+		});
 	}
 
 	/**
@@ -144,9 +150,7 @@ public final class RetryEvidence {
 		if (evidence != null) {
 			evidence.method = method;
 			boolean untouched = cause instanceof LockNotAcquiredException && evidence.ofWork.isEmpty();
-			if (!untouched && passesEntity.getAsBoolean()) {
-				evidence.ofWork.add(UNKNOWN);
-			}
+			evidence.passesEntity = !untouched && passesEntity.getAsBoolean();
 		}
 	}
 
@@ -169,7 +173,7 @@ public final class RetryEvidence {
 			return true;
 		}
 		boolean repeatsCallers = retried == null || !retried.equals(evidence.method);
-		return evidence.ofWork.stream().noneMatch(AtomicBoolean::get)
+		return !evidence.passesEntity && evidence.ofWork.stream().noneMatch(AtomicBoolean::get)
 				&& !(repeatsCallers && evidence.ofCallers.stream().anyMatch(AtomicBoolean::get));
 	}
 

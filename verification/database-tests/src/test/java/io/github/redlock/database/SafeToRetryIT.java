@@ -200,6 +200,8 @@ class SafeToRetryIT {
 					.isInstanceOf(LockLostException.class)
 					.matches((ex) -> !SafeToRetry.after(ex));
 				assertSafe(LockLostException.class, () -> service().with("item", 1L, this::loseLock));
+				assertSafe(LockLostException.class,
+						() -> service().with("order", 1L, () -> service().with("item", item(), this::loseLock)));
 			});
 		}
 

@@ -38,6 +38,9 @@ final class KeptKeys {
 	/** How often a request can be tried in each renewal interval. */
 	private static final int TRIES_PER_PERIOD = 4;
 
+	/** A key that denies a repair can expire just before the pause ends. */
+	private static final long DENIED_RETRY_NANOS = Duration.ofMillis(200).toNanos();
+
 	private final Object monitor;
 
 	private final NodeGroup nodes;
@@ -99,7 +102,9 @@ final class KeptKeys {
 			if (this.stopped || denied || !wanted.isPositive() || (last == null && hasOutlivedOutage(command))) {
 				return;
 			}
-			this.timer = this.nodes.time.schedule(this.periodNanos / TRIES_PER_PERIOD, this::keep);
+			long interval = this.periodNanos / TRIES_PER_PERIOD;
+			this.timer = this.nodes.time.schedule(
+					(last != null && last.isDenied()) ? Math.min(interval, DENIED_RETRY_NANOS) : interval, this::keep);
 			boolean due = (last == null) ? !this.expired || command == LockCommand.REPAIR
 					: !last.isWon() || this.nodes.time.nanoTime() - last.start >= this.periodNanos;
 			if (due) {
@@ -124,7 +129,9 @@ final class KeptKeys {
 	@GuardedBy("monitor")
 	private boolean hasOutlivedOutage(LockCommand command) {
 		long now = this.nodes.time.nanoTime();
-		if (command == LockCommand.REPAIR || this.nodes.outageNanos() >= 0) {
+		// The health of a Redis Cluster does not show the outage of a single shard.
+		if (command == LockCommand.REPAIR || this.nodes.outageNanos() >= 0
+				|| this.nodes.members.stream().anyMatch((member) -> member.node.isSharded())) {
 			this.outageSeenAt = now;
 		}
 		return now - this.outageSeenAt > this.ttl.toNanos();

@@ -43,8 +43,14 @@ public final class TransactionLocks {
 		if (this.drained || this.kept.containsKey(use) || !scope.addReference()) {
 			return false;
 		}
-		this.kept.put(use, scope);
-		this.unmarked.add(scope);
+		try {
+			this.kept.put(use, scope);
+			this.unmarked.add(scope);
+		}
+		catch (OutOfMemoryError ex) {
+			scope.orphanLocks();
+			throw ex;
+		}
 		this.lossRecorded = false;
 		return true;
 	}
