@@ -38,6 +38,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.Protocol;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -132,7 +134,12 @@ class ClusterShardIT {
 			try (Jedis first = this.cluster.server(0).connect(); Jedis second = this.cluster.server(1).connect()) {
 				if (migrating) {
 					String target = second.clusterMyId();
-					IntStream.range(0, 8192).forEach((slot) -> first.clusterSetSlotMigrating(slot, target));
+					// The server saves its configuration once for each read of commands.
+					Pipeline commands = first.pipelined();
+					IntStream.range(0, 8192)
+						.forEach((slot) -> commands.sendCommand(Protocol.Command.CLUSTER, "SETSLOT",
+								Integer.toString(slot), "MIGRATING", target));
+					assertThat(commands.syncAndReturnAll()).hasSize(8192).noneMatch(Exception.class::isInstance);
 				}
 				// Each reload of the topology opens a connection.
 				AtomicReference<List<String>> last = new AtomicReference<>();
