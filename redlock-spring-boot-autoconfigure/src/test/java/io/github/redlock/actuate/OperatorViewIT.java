@@ -226,10 +226,10 @@ class OperatorViewIT {
 			.containsPattern("\"nextChange\":\"(READY|BLOCKED)\"")
 			.containsPattern("\"held\":\\[\\{\"resources\":\\[\"order:42\"],\"name\":\"pay\",\"heldForMillis\":\\d+,"
 					+ "\"remainingMillis\":1\\d{4},\"extensions\":1,\"fencingToken\":" + lock.fencingToken() + ","
-					+ thread + "}]")
+					+ thread + ",\"state\":\"HELD\"}]")
 			.containsPattern(
 					"\"waiting\":\\[\\{\"resources\":\\[\"order:42\"],\"name\":\"refund\",\"waitingForMillis\":\\d+,"
-							+ thread + "}]")
+							+ thread + ",\"target\":\"LOCK\"}]")
 			.doesNotContain(lock.value());
 		String holder = get(resourcePath("order:42"));
 		assertThat(holder)
