@@ -47,8 +47,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Runs the wrong and the right code for common cases of the limits page. The transaction
- * guide shows some of this code.
+ * Runs the wrong and the right code for common cases of the documented limits. The
+ * transaction guide shows some of this code.
  */
 @SpringJUnitConfig
 @AutoConfigureRedlock

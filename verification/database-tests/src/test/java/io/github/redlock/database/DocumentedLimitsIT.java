@@ -27,10 +27,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Shows lost updates that {@code docs/reference/limits.md} covers, and for which the
- * explorer has no words. In each test, two callers sell one item each. An update is lost
- * if both commit, but only one sale is counted. If one of these tests changes, so must
- * that page.
+ * Shows lost updates that the manual covers, and for which the explorer has no words. In
+ * each test, two callers sell one item each. An update is lost if both commit, but only
+ * one sale is counted. If one of these tests changes, so must that page.
  */
 class DocumentedLimitsIT {
 

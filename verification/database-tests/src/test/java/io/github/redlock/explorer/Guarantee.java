@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * Decides which programs must be free of faults. These are all programs that book under
- * their lock, apart from three cases that {@code docs/reference/limits.md} covers.
+ * their lock, apart from three cases that the manual covers.
  */
 final class Guarantee {
 
