@@ -69,7 +69,13 @@ final class ReleaseOnCompletion implements TransactionSynchronization {
 		Iterator<LockScope> scopes = this.locks.drain().iterator();
 		while (scopes.hasNext()) {
 			List<StartedRelease> started = new ArrayList<>();
-			forAll(nextGroup(scopes), (scope) -> started.add(scope.startRelease()));
+			List<LockScope> group = nextGroup(scopes);
+			// The wait for an earlier group limits the send queues. That for the last one
+			// could only reveal a loss.
+			if (!scopes.hasNext()) {
+				group.stream().filter(this.coveredByCommit).forEach(LockScope::skipConfirmationIfLast);
+			}
+			forAll(group, (scope) -> started.add(scope.startRelease()));
 			forAll(started, this::await);
 		}
 		if (this.firstFailure != null) {

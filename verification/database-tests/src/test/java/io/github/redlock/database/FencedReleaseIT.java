@@ -32,6 +32,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -42,11 +43,18 @@ class FencedReleaseIT {
 
 	abstract static class Contract extends AbstractFencingContract {
 
-		@Test
-		void fencedCommitReturnsBeforeItsReleaseAndNextCallGetsTheLock() {
+		@ParameterizedTest(name = "inside a transaction: {0}")
+		@ValueSource(booleans = { false, true })
+		void fencedCommitReturnsBeforeItsReleaseAndNextCallGetsTheLock(boolean late) {
 			CompletableFuture<Optional<LockHandle>> next;
 			try (Jedis server = this.redis.server(0).connect()) {
-				stock().locked(() -> pause(server));
+				Runnable call = () -> stock().locked(() -> pause(server));
+				if (late) {
+					stock().transaction(call);
+				}
+				else {
+					call.run();
+				}
 				assertThat(server.exists("redlock:item")).isTrue();
 				next = this.redlock.tryAcquireAsync(List.of("item"), LockOptions.defaults());
 				server.clientUnpause();
@@ -60,7 +68,13 @@ class FencedReleaseIT {
 			this.rival.close();
 			List<Consumer<Runnable>> calls = List.of(stock()::lockedWithoutWaiting, stock()::partlyFenced,
 					stock()::exempt, stock()::readOnly, stock()::lockedWithoutTransaction,
-					(body) -> stock().lockedWithoutTransaction(() -> stock().locked(body)));
+					(body) -> stock().lockedWithoutTransaction(() -> stock().locked(body)),
+					(body) -> stock().transaction(() -> stock().lockedWithoutWaiting(body)),
+					(body) -> stock().transaction(() -> stock().exempt(body)),
+					(body) -> catchIllegalStateException(() -> stock().transaction(() -> {
+						stock().locked(body);
+						throw new IllegalStateException("Rolled back");
+					})));
 			try (Jedis server = this.redis.server(0).connect(); Jedis observer = this.redis.server(0).connect()) {
 				for (Consumer<Runnable> call : calls) {
 					CompletableFuture<Void> result = inBackground(() -> call.accept(() -> pause(server)));
