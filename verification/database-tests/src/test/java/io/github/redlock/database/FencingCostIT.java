@@ -125,7 +125,7 @@ class FencingCostIT {
 				find and save,              6, 2, 3
 				lock inside a transaction,  3, 1, 3
 				lock after a load,          3, 1, 3
-				lock after SQL,             3, 1, 8
+				lock after SQL,             3, 1, 7
 				fenceTransaction(),         3, 1, 3
 				""")
 		void singleLock(String form, int h2, int postgresql, int mysql) {
@@ -220,7 +220,7 @@ class FencingCostIT {
 		@ParameterizedTest(name = "{0} new resources")
 		@CsvSource(textBlock = """
 				1,   3,   1,   3
-				100, 203, 102, 302
+				100, 203, 102, 203
 				""")
 		void newResourcesInsideTransaction(int count, int h2, int postgresql, int mysql) {
 			assertAdds(select(h2, postgresql, mysql), () -> {

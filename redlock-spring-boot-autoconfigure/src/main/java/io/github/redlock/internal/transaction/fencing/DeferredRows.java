@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.github.redlock.internal.core.event.RedlockObserver.Fencing;
@@ -99,8 +100,11 @@ final class DeferredRows {
 		this.unchecked.clear();
 	}
 
-	/** Check the rows and store their tokens, directly before a commit. */
-	void store() {
+	/**
+	 * Check the rows and store their tokens, directly before a commit.
+	 * @param stored receives the key of each such row
+	 */
+	void store(Consumer<String> stored) {
 		if (hasEnded()) {
 			throw FencingErrors.endedBeforeCheck();
 		}
@@ -108,14 +112,15 @@ final class DeferredRows {
 		for (String key : this.keys) {
 			LockedRow row = row(key);
 			// After an unnoticed commit, another holder can have changed the row.
-			Row stored = row.place()
+			Row state = row.place()
 				.reach()
 				.storeIfUnchanged(key, row.token(), row.state(), TimedStatements.UNTIMED)
 				.stored();
-			if (stored == null) {
+			if (state == null) {
 				throw FencingErrors.endedTooEarly();
 			}
-			this.rows.put(new LockedRow(row.place(), key, row.token(), stored, row.reconnected()));
+			this.rows.put(new LockedRow(row.place(), key, row.token(), state, row.reconnected()));
+			stored.accept(key);
 		}
 		this.keys.clear();
 	}

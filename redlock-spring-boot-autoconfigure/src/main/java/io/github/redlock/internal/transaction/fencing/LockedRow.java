@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 import io.github.redlock.internal.transaction.fencing.FencingTable.Row;
 import org.jspecify.annotations.Nullable;
@@ -29,16 +30,17 @@ record LockedRow(Place place, String key, long token, Row state, BooleanSupplier
 
 	/**
 	 * Fail if the transaction that locked one of the rows has ended.
-	 * @param read whether to read the rows again, which locks those that are unchanged
+	 * @param read selects the keys whose rows are read again, which locks those that are
+	 * unchanged
 	 * @param inspection sees each row that is read
 	 */
-	static void verify(Collection<LockedRow> rows, boolean read, RowCallbackHandler inspection) {
+	static void verify(Collection<LockedRow> rows, Predicate<String> read, RowCallbackHandler inspection) {
 		Map<Place, List<LockedRow>> byPlace = new HashMap<>();
 		for (LockedRow row : rows) {
 			if (row.reconnected.getAsBoolean()) {
 				throw FencingErrors.endedTooEarly();
 			}
-			if (read) {
+			if (read.test(row.key)) {
 				byPlace.computeIfAbsent(row.place, (_) -> new ArrayList<>()).add(row);
 			}
 		}

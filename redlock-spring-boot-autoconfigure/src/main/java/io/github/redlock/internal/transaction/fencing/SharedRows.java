@@ -114,7 +114,7 @@ final class SharedRows {
 	 * Fail if the database has ended an outer transaction, for example for being idle.
 	 */
 	void verify() {
-		LockedRow.verify(this.outerRows.values(), true, FencingTable.NO_INSPECTION);
+		LockedRow.verify(this.outerRows.values(), (_) -> true, FencingTable.NO_INSPECTION);
 	}
 
 	/** Treat a row as lent, because work under it has been committed in another way. */
