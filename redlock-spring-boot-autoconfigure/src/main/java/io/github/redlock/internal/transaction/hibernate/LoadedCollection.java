@@ -6,8 +6,6 @@
 package io.github.redlock.internal.transaction.hibernate;
 
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,11 +46,10 @@ record LoadedCollection(EntityEntry owner, CollectionType type, CollectionPersis
 			PersistenceContext context) {
 		List<LoadedCollection> found = new ArrayList<>(0);
 		if (owner.getPersister().hasCollections()) {
-			Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 			BiConsumer<CollectionType, PersistentCollection<?>> add = (type, contents) -> {
-				CollectionEntry state = context.getCollectionEntry(contents);
-				if (contents.wasInitialized() && state != null && state.getLoadedPersister() != null
-						&& seen.add(contents)) {
+				CollectionEntry state = (contents.wasInitialized() && !isAmong(found, contents))
+						? context.getCollectionEntry(contents) : null;
+				if (state != null && state.getLoadedPersister() != null) {
 					found.add(new LoadedCollection(owner, type, state.getLoadedPersister(),
 							Objects.requireNonNull(state.getLoadedKey()), contents));
 				}
@@ -61,6 +58,16 @@ record LoadedCollection(EntityEntry owner, CollectionType type, CollectionPersis
 			visit(owner.getPersister().getPropertyTypes(), loaded, context, add);
 		}
 		return found;
+	}
+
+	@SuppressWarnings("ReferenceEquality") // A collection's equals() compares elements.
+	private static boolean isAmong(List<LoadedCollection> found, PersistentCollection<?> contents) {
+		for (LoadedCollection each : found) {
+			if (each.contents == contents) {
+				return true;
+			}
+		}
+		return false;
 	}
 
 	/** Return whether a flush writes a collection of an entity with the given state. */
