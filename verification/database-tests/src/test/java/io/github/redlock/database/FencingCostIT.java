@@ -181,12 +181,12 @@ class FencingCostIT {
 		/** Each type of entity and each collection role adds one query. */
 		@ParameterizedTest(name = "{0} entities, collections: {1}")
 		@CsvSource(textBlock = """
-				1,   false,  9, 5, 6
-				20,  false,  9, 5, 6
-				200, false,  9, 5, 6
-				1,   true,   12, 8, 9
-				20,  true,   12, 8, 9
-				200, true,   12, 8, 9
+				1,   false,  4, 2, 5
+				20,  false,  4, 2, 5
+				200, false,  4, 2, 5
+				1,   true,   7, 5, 8
+				20,  true,   7, 5, 8
+				200, true,   7, 5, 8
 				""")
 		void openInView(int count, boolean collections, int h2, int postgresql, int mysql) {
 			assertAdds(select(h2, postgresql, mysql), () -> inView(() -> {

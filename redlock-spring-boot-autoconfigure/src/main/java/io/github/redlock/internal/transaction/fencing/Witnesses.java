@@ -6,11 +6,11 @@
 package io.github.redlock.internal.transaction.fencing;
 
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 import io.github.redlock.internal.scope.BoundScopes;
@@ -70,6 +70,12 @@ public final class Witnesses {
 		}
 	}
 
+	/** Like {@link #take}, but on MySQL as the first step of the current transaction. */
+	static void takeInTransaction(FencingTable table, List<LockScope> scopes) {
+		List<DefaultLockHandle> locks = locksWithout(table, scopes);
+		store(table, locks, read(() -> table.readUnlessReplica(FencedLocks.keys(locks), TIMEOUT)));
+	}
+
 	/** Return the locks of some scopes that still need a witness. */
 	static List<DefaultLockHandle> locksWithout(FencingTable table, List<LockScope> scopes) {
 		// Another route can lead to another table, whose rows would always differ.
@@ -82,12 +88,19 @@ public final class Witnesses {
 	}
 
 	static Witness read(FencingTable table, List<String> keys, @Nullable Connection held) {
-		try (Connection borrowed = (held == null) ? table.dataSource().getConnection() : null) {
-			Map<String, Row> rows = table.readCommitted(Objects.requireNonNull((held != null) ? held : borrowed), keys,
-					TIMEOUT);
+		return read(() -> {
+			try (Connection borrowed = (held == null) ? table.dataSource().getConnection() : null) {
+				return table.readCommitted(Objects.requireNonNull((held != null) ? held : borrowed), keys, TIMEOUT);
+			}
+		});
+	}
+
+	private static Witness read(Callable<@Nullable Map<String, Row>> query) {
+		try {
+			Map<String, Row> rows = query.call();
 			return (rows != null) ? new Witness(rows, Sequence.next()) : UNAVAILABLE;
 		}
-		catch (SQLException | RuntimeException ex) {
+		catch (Exception ex) {
 			logger.debug("Failed to read the fencing table before a locked read", ex);
 			return UNAVAILABLE;
 		}
