@@ -85,6 +85,16 @@ class Bank {
 		this.accounts.save(account);
 	}
 
+	@DistributedLock(key = KEY)
+	public void queryAndSave(int id, int queries) {
+		for (int i = 1; i < queries; i++) {
+			this.accounts.findByIdBetween(id, id);
+		}
+		Account account = this.accounts.findByIdBetween(id, id).getFirst();
+		account.balance++;
+		this.accounts.save(account);
+	}
+
 	@Transactional
 	public void inTransaction(Runnable work) {
 		work.run();

@@ -80,16 +80,9 @@ final class Comparison<W> {
 
 	/** Measure each workload, after one round whose results are discarded. */
 	void measure(List<W> workloads, int rounds, Duration slice) throws Exception {
-		for (W workload : workloads) {
-			warmUp(names(), workload, slice);
-			measureWarm(List.of(workload), rounds, slice);
-		}
-	}
-
-	/** Measure each workload, and discard no round. */
-	void measureWarm(List<W> workloads, int rounds, Duration slice) throws Exception {
 		List<Map.Entry<String, Implementation<W>>> order = new ArrayList<>(this.implementations.entrySet());
 		for (W workload : workloads) {
+			warmUp(names(), workload, slice);
 			Map<String, List<Double>> results = new LinkedHashMap<>();
 			for (int round = 0; round < rounds; round++) {
 				for (Map.Entry<String, Implementation<W>> entry : order) {

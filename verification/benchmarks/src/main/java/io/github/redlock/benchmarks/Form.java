@@ -8,7 +8,6 @@ package io.github.redlock.benchmarks;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.ObjIntConsumer;
-import java.util.stream.Stream;
 
 /**
  * A way in which applications combine a lock with their transactions. A request has
@@ -23,27 +22,28 @@ record Form(String heading, int deposits, ObjIntConsumer<Bank> request) {
 
 	static final Form JDBC = new Form("Both annotations, JDBC", 1, (bank, first) -> bank.depositWithJdbc(any(first)));
 
-	static final List<Form> ALL = Stream
-		.of(Stream.of(JDBC,
-				new Form("Both annotations, JDBC, one row for all", 1, (bank, first) -> bank.depositWithJdbc(0)),
-				new Form("Both annotations", 1, (bank, first) -> bank.deposit(any(first))),
-				new Form("Locked facade", 1, (bank, first) -> bank.depositThroughFacade(any(first))),
-				new Form("`findById` and `save`", 1, (bank, first) -> bank.findAndSave(any(first))),
-				new Form("Lock inside a transaction", 1,
-						(bank, first) -> bank.inTransaction(() -> bank.deposit(any(first))))),
-				Stream.of(1, 20, 200).map((count) -> openInView(count, false)),
-				Stream.of(1, 20, 200).map((count) -> openInView(count, true)),
-				Stream.of(100, ROWS).map(Form::batchInOneTransaction), Stream.of(100, ROWS).map(Form::batch))
-		.flatMap((forms) -> forms)
-		.toList();
+	static final List<Form> ALL = List.of(JDBC,
+			new Form("Both annotations, JDBC, one row for all", 1, (bank, first) -> bank.depositWithJdbc(0)),
+			new Form("Both annotations", 1, (bank, first) -> bank.deposit(any(first))),
+			new Form("Locked facade", 1, (bank, first) -> bank.depositThroughFacade(any(first))),
+			new Form("`findById` and `save`", 1, (bank, first) -> bank.findAndSave(any(first))), derivedQueries(1),
+			derivedQueries(10),
+			new Form("Lock inside a transaction", 1,
+					(bank, first) -> bank.inTransaction(() -> bank.deposit(any(first)))),
+			openInView(20, false), openInView(200, false), openInView(200, true), batchInOneTransaction(100));
 
 	static int any(int first) {
 		return first + ThreadLocalRandom.current().nextInt(ROWS);
 	}
 
+	private static Form derivedQueries(int count) {
+		return new Form(((count == 1) ? "A derived query" : count + " derived queries") + " and `save`", 1,
+				(bank, first) -> bank.queryAndSave(any(first), count));
+	}
+
 	private static Form openInView(int count, boolean collections) {
-		return new Form("Open-in-view, " + count + ((count == 1) ? " entity" : " entities")
-				+ (collections ? " with collections" : ""), 1, (bank, first) -> bank.inView(() -> {
+		return new Form("Open-in-view, " + count + " entities" + (collections ? " with collections" : ""), 1,
+				(bank, first) -> bank.inView(() -> {
 					bank.load(first, first + count - 1, collections);
 					bank.deposit(first);
 				}));

@@ -40,11 +40,8 @@ final class LockedTransactions implements AutoCloseable {
 
 	private static final Threads MANY = new Threads(16);
 
-	/** There are more than sixty comparisons, so each gets shorter turns. */
+	/** There are about fifty comparisons, so each gets shorter turns. */
 	private static final Duration SLICE = Comparison.SLICE.dividedBy(2);
-
-	/** A large batch outlasts its slice many times over. */
-	private static final int MAX_ROUNDS_OF_LARGE_BATCH = 3;
 
 	private static final String REDISSON = "Redisson `RLock`";
 
@@ -105,16 +102,13 @@ final class LockedTransactions implements AutoCloseable {
 		}
 	}
 
-	/** Give each account its row in the fencing table, and then run the short forms. */
+	/** Give each account its row in the fencing table, and then run each form. */
 	private void warmUp(List<Form> forms) throws Exception {
 		compare(Form.batch(Form.ROWS)).warmUp(List.of(Report.LIBRARY, REDISSON), MANY, Duration.ZERO);
 		Assert.state(query("SELECT COUNT(*) FROM redlock_fence") == query("SELECT COUNT(*) FROM account"),
 				"The fencing table is not used");
 		for (Form form : forms) {
-			if (form.deposits() < Form.ROWS) {
-				compare(form).warmUp(List.of(Report.LIBRARY, REDISSON), MANY,
-						Comparison.WARM_UP.dividedBy(forms.size()));
-			}
+			compare(form).warmUp(List.of(Report.LIBRARY, REDISSON), MANY, Comparison.WARM_UP.dividedBy(forms.size()));
 		}
 	}
 
@@ -155,12 +149,7 @@ final class LockedTransactions implements AutoCloseable {
 	/** Measure a form, and return its row of the table. */
 	private List<String> measure(Form form, int rounds, Report report) throws Exception {
 		Comparison<Threads> comparison = compare(form);
-		if (form.deposits() < Form.ROWS) {
-			comparison.measure(List.of(ONE, MANY), rounds, SLICE);
-		}
-		else {
-			comparison.measureWarm(List.of(ONE, MANY), Math.min(rounds, MAX_ROUNDS_OF_LARGE_BATCH), Duration.ZERO);
-		}
+		comparison.measure(List.of(ONE, MANY), rounds, SLICE);
 		if (form.equals(Form.JDBC)) {
 			report.addWithChart(comparison);
 		}
