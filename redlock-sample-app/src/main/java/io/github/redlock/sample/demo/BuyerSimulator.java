@@ -7,7 +7,9 @@ package io.github.redlock.sample.demo;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.github.redlock.LockLostException;
 import io.github.redlock.NoQuorumException;
@@ -36,6 +38,11 @@ class BuyerSimulator {
 
 	private static final Logger logger = LoggerFactory.getLogger(BuyerSimulator.class);
 
+	/**
+	 * The number of running buyers, keyed by show name. No value is zero.
+	 */
+	private final Map<String, Integer> running = new ConcurrentHashMap<>();
+
 	private final DemoTicketService tickets;
 
 	private final SaleRepository sales;
@@ -58,6 +65,7 @@ class BuyerSimulator {
 	 */
 	void start(Sale sale, int buyer) {
 		Instant arrival = sale.opensAt().plus(ARRIVAL_INTERVAL.multipliedBy(buyer - 1));
+		this.running.merge(sale.showName(), 1, Integer::sum);
 		this.executor.run("buyer-" + buyer, () -> {
 			try {
 				Thread.sleep(Math.max(0, Duration.between(Instant.now(), arrival).toMillis()));
@@ -69,7 +77,18 @@ class BuyerSimulator {
 			catch (InterruptedException ex) {
 				Thread.currentThread().interrupt();
 			}
+			finally {
+				this.running.computeIfPresent(sale.showName(), (_, count) -> (count > 1) ? count - 1 : null);
+			}
 		});
+	}
+
+	/**
+	 * Return whether all started buyers of a sale have finished, even if they failed to
+	 * store their outcome. Buyers that a shutdown has interrupted have not finished.
+	 */
+	boolean haveFinished(Sale sale) {
+		return !this.running.containsKey(sale.showName()) && !this.executor.isStopped();
 	}
 
 	private Outcome buy(Sale sale, int buyer) throws InterruptedException {

@@ -48,10 +48,13 @@ class DemoRepository {
 	}
 
 	/**
-	 * Return the active instances, ordered by ID.
+	 * Return the active instances, ordered by ID. Once the calling instance has
+	 * registered, it counts as active even if its last heartbeat is overdue.
 	 */
-	List<InstanceView> findInstances() {
-		return this.jdbc.sql("SELECT state FROM demo_active_instance ORDER BY id")
+	List<InstanceView> findInstances(String localInstance) {
+		return this.jdbc.sql(
+				"SELECT state FROM demo_instance WHERE id = ? OR id IN (SELECT id FROM demo_active_instance) ORDER BY id")
+			.param(localInstance)
 			.query((row, rowNumber) -> this.json.readValue(row.getString("state"), InstanceView.class))
 			.list();
 	}
@@ -100,11 +103,13 @@ class DemoRepository {
 
 	/**
 	 * Return the progress of the latest fencing scenario. A scenario has failed if its
-	 * instance stopped before the end.
+	 * instance stopped before the end, which is never true of the calling instance.
 	 */
-	Optional<ScenarioProgress> findFencingProgress() {
+	Optional<ScenarioProgress> findFencingProgress(String localInstance) {
 		return this.jdbc
-			.sql("SELECT progress, instance IN (SELECT id FROM demo_active_instance) AS active FROM demo_fencing")
+			.sql("SELECT progress, instance = ? OR instance IN (SELECT id FROM demo_active_instance) AS active"
+					+ " FROM demo_fencing")
+			.param(localInstance)
 			.query((row, rowNumber) -> {
 				ScenarioProgress progress = this.json.readValue(row.getString("progress"), ScenarioProgress.class);
 				return (progress.running() && !row.getBoolean("active"))

@@ -33,8 +33,8 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.stereotype.Component;
 
 /**
- * Provides the data that the page displays. A background thread stores the state of this
- * instance in the shared database and reads everything else from there. If the database
+ * Provides the data that the page displays. Background threads store the state of this
+ * instance in the shared database and read everything else from there. If the database
  * does not respond, the last data is withheld, because it may no longer be true.
  * <p>
  * This class is thread-safe.
@@ -93,6 +93,7 @@ class DemoState {
 
 	@EventListener(ApplicationReadyEvent.class)
 	void start() {
+		this.executor.poll("heartbeat", PERIOD_MILLIS, this::sendHeartbeat);
 		// Running the health check probes each node and thereby updates the node's
 		// status and round-trip time.
 		this.executor.poll("node-probe", PERIOD_MILLIS, () -> this.health.healthForPath("redlock"));
@@ -113,13 +114,28 @@ class DemoState {
 		}
 	}
 
-	private void synchronize() {
+	/**
+	 * Show the other instances that this one is running. The heartbeat has its own
+	 * thread, because they would otherwise abandon this instance's buyers if its queries
+	 * are slow.
+	 */
+	private void sendHeartbeat() {
 		try {
 			this.repository.saveInstance(localView());
-			this.saleScenario.advance(this.instance.id());
+		}
+		catch (RuntimeException ex) {
+			// The synchronization reports an unavailable database.
+			logger.debug("Failed to store the state of this instance", ex);
+		}
+	}
+
+	private void synchronize() {
+		try {
+			this.saleScenario.advance();
 			this.log.flush(this.repository, this.instance.name());
-			this.stored = new Stored(System.nanoTime(), this.repository.findInstances(), this.sales.findViews(),
-					this.repository.findFencingProgress().orElse(FencingScenario.NOT_STARTED),
+			this.stored = new Stored(System.nanoTime(), this.repository.findInstances(this.instance.id()),
+					this.sales.findViews(),
+					this.repository.findFencingProgress(this.instance.id()).orElse(FencingScenario.NOT_STARTED),
 					this.repository.findEvents());
 			this.lastAccessFailed = false;
 		}

@@ -114,7 +114,7 @@ class FencingScenario {
 	 * Replace the previous result with the reason, unless a scenario is running.
 	 */
 	private DemoConflictException refuse(Refusal refusal) {
-		if (this.repository.findFencingProgress().filter(ScenarioProgress::running).isPresent()) {
+		if (this.repository.findFencingProgress(this.instance.id()).filter(ScenarioProgress::running).isPresent()) {
 			return new DemoConflictException("The fencing scenario is already running. Wait for it to finish.");
 		}
 		String prefix = "The scenario did not start: ";

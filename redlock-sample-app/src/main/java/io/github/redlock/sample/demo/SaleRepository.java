@@ -5,8 +5,6 @@
 
 package io.github.redlock.sample.demo;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,8 +34,6 @@ import org.springframework.transaction.annotation.Transactional;
 class SaleRepository {
 
 	private static final int SEATS = 100;
-
-	private static final Duration MAX_DURATION = Duration.ofMinutes(2);
 
 	private static final RowMapper<Sale> SALE = DataClassRowMapper.newInstance(Sale.class);
 
@@ -126,26 +122,41 @@ class SaleRepository {
 	}
 
 	/**
-	 * End the sale if none of its buyers can still finish. The time limit covers buyers
-	 * that failed to store their outcome.
-	 * @return whether this call has ended the sale, which is true on only one instance
+	 * Give up on the pending buyers of other instances that have stopped. The calling
+	 * instance is evidently running, even if its last heartbeat is overdue.
 	 */
-	boolean finishIfComplete(Sale sale) {
-		endPendingBuyers(sale, Outcome.ABANDONED, "instance NOT IN (SELECT id FROM demo_active_instance)");
-		if (Instant.now().isAfter(sale.opensAt().plus(MAX_DURATION))) {
-			endPendingBuyers(sale, Outcome.FAILED, "TRUE");
-		}
-		return update("UPDATE demo_sale SET running = NULL WHERE show_name = ? AND running AND NOT EXISTS ("
-				+ SELECT_PENDING_BUYERS + ")", sale.showName(), sale.showName()) > 0;
+	void abandonBuyersOfStoppedInstances(Sale sale, String localInstance) {
+		endPendingBuyers(sale, Outcome.ABANDONED,
+				"instance <> ? AND instance NOT IN (SELECT id FROM demo_active_instance)", localInstance);
+	}
+
+	/**
+	 * Count the buyers of an instance as failed if they have not stored an outcome.
+	 */
+	void failPendingBuyers(Sale sale, String instance) {
+		endPendingBuyers(sale, Outcome.FAILED, "instance = ?", instance);
 	}
 
 	/**
 	 * Set the outcome of the pending buyers that meet a condition. A locked row belongs
-	 * to a purchase that can still commit, so that buyer remains pending.
+	 * to a purchase that can still commit, so that buyer remains pending. H2 runs the
+	 * source of a {@code MERGE} once, but would repeat the subquery of an {@code UPDATE}
+	 * for each buyer.
 	 */
-	private void endPendingBuyers(Sale sale, Outcome outcome, String condition) {
-		update("UPDATE demo_buyer SET outcome = ? WHERE show_name = ? AND number IN (" + SELECT_PENDING_BUYERS + " AND "
-				+ condition + " FOR UPDATE SKIP LOCKED)", outcome.name(), sale.showName(), sale.showName());
+	private void endPendingBuyers(Sale sale, Outcome outcome, String condition, String instance) {
+		update("MERGE INTO demo_buyer USING (" + SELECT_PENDING_BUYERS + " AND " + condition
+				+ " FOR UPDATE SKIP LOCKED) AS pending ON show_name = ? AND demo_buyer.number = pending.number"
+				+ " WHEN MATCHED THEN UPDATE SET outcome = ?", sale.showName(), instance, sale.showName(),
+				outcome.name());
+	}
+
+	/**
+	 * End the sale if each of its buyers has an outcome.
+	 * @return whether this call has ended the sale, which is true on only one instance
+	 */
+	boolean finishIfComplete(Sale sale) {
+		return update("UPDATE demo_sale SET running = NULL WHERE show_name = ? AND running AND NOT EXISTS ("
+				+ SELECT_PENDING_BUYERS + ")", sale.showName(), sale.showName()) > 0;
 	}
 
 	/**

@@ -41,14 +41,17 @@ class SaleScenario {
 
 	private final BuyerSimulator buyers;
 
+	private final LocalInstance instance;
+
 	private final EventLog log;
 
 	SaleScenario(Redlock redlock, SaleRepository sales, DemoRepository repository, BuyerSimulator buyers,
-			EventLog log) {
+			LocalInstance instance, EventLog log) {
 		this.redlock = redlock;
 		this.sales = sales;
 		this.repository = repository;
 		this.buyers = buyers;
+		this.instance = instance;
 		this.log = log;
 	}
 
@@ -58,7 +61,7 @@ class SaleScenario {
 	 * @throws DemoConflictException if the sale did not start
 	 */
 	void start(boolean locked, int buyers) {
-		List<InstanceView> instances = this.repository.findInstances();
+		List<InstanceView> instances = this.repository.findInstances(this.instance.id());
 		Refusal refusal = findRefusal(locked, instances);
 		Sale sale = new Sale(Sale.SHOW_PREFIX + UUID.randomUUID().toString().substring(0, 8), locked,
 				Instant.now().plus(OPENING_DELAY), (refusal != null) ? refusal.reason() : null, true);
@@ -86,11 +89,19 @@ class SaleScenario {
 
 	/**
 	 * Start this instance's buyers for the running sale, and end a complete sale. Each
-	 * instance calls this method periodically.
+	 * instance calls this method periodically, from one thread.
+	 * <p>
+	 * A sale has no time limit. An instance waits for its own buyers until their threads
+	 * have ended, and for those of another instance until that instance has stopped.
 	 */
-	void advance(String instance) {
+	void advance() {
+		String instance = this.instance.id();
 		this.sales.findRunning().ifPresent((sale) -> {
 			this.sales.claimBuyers(sale, instance).forEach((buyer) -> this.buyers.start(sale, buyer));
+			if (this.buyers.haveFinished(sale)) {
+				this.sales.failPendingBuyers(sale, instance);
+			}
+			this.sales.abandonBuyersOfStoppedInstances(sale, instance);
 			if (this.sales.finishIfComplete(sale)) {
 				this.sales.findViews()
 					.stream()

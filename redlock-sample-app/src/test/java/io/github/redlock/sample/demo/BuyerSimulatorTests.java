@@ -9,36 +9,70 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
+import io.github.redlock.sample.demo.Sale.Outcome;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.dao.QueryTimeoutException;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.INSTANT;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.BDDMockito.given;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.timeout;
 
 /**
- * Tests the schedule of the buyers, without which one instance sells almost every ticket.
+ * Tests for {@link BuyerSimulator}.
  */
 class BuyerSimulatorTests {
 
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
 	private final DemoExecutor executor = new DemoExecutor();
+
+	private final DemoTicketService tickets = mock();
+
+	private final SaleRepository sales = mock();
+
+	private final BuyerSimulator buyers = new BuyerSimulator(this.tickets, this.sales, this.executor, new EventLog());
+
+	private final Sale sale = new Sale("gala-1", true, Instant.now(), null, true);
 
 	@AfterEach
 	void stop() {
 		this.executor.stop();
 	}
 
+	/** Without the schedule, one instance sells almost every ticket. */
 	@Test
 	void buyerWaitsForItsArrivalTime() throws InterruptedException {
 		CompletableFuture<Instant> purchase = new CompletableFuture<>();
-		DemoTicketService tickets = mock();
-		given(tickets.sell("gala-1", 100)).willAnswer((call) -> purchase.complete(Instant.now()));
-		BuyerSimulator buyers = new BuyerSimulator(tickets, mock(), this.executor, new EventLog());
-		Sale sale = new Sale("gala-1", true, Instant.now(), null, true);
-		buyers.start(sale, 100);
+		given(this.tickets.sell("gala-1", 100)).willAnswer((_) -> purchase.complete(Instant.now()));
+		this.buyers.start(this.sale, 100);
 		// The 99 earlier buyers arrive 5 ms apart.
-		assertThat(purchase).succeedsWithin(Duration.ofSeconds(30), INSTANT).isAfter(sale.opensAt().plusMillis(490));
+		assertThat(purchase).succeedsWithin(TIMEOUT, INSTANT).isAfter(this.sale.opensAt().plusMillis(490));
+	}
+
+	@Test
+	void buyersHaveFinishedWhenLastThreadEndsEvenIfItStoresNoOutcome() throws InterruptedException {
+		CompletableFuture<Boolean> purchase = new CompletableFuture<>();
+		given(this.tickets.sell("gala-1", 1)).willAnswer((_) -> purchase.get());
+		willThrow(new QueryTimeoutException("Timeout")).given(this.sales).setOutcome(this.sale, 1, Outcome.SOLD_OUT);
+		this.buyers.start(this.sale, 1);
+		this.buyers.start(this.sale, 2);
+		then(this.sales).should(timeout(TIMEOUT.toMillis())).setOutcome(this.sale, 2, Outcome.SOLD_OUT);
+		assertThat(this.buyers.haveFinished(this.sale)).isFalse();
+		purchase.complete(false);
+		await().atMost(TIMEOUT).until(() -> this.buyers.haveFinished(this.sale));
+	}
+
+	@Test
+	void buyersDoNotCountAsFinishedDuringShutdown() {
+		this.executor.stop();
+		assertThat(this.buyers.haveFinished(this.sale)).isFalse();
 	}
 
 }

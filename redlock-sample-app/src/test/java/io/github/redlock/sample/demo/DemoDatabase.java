@@ -10,6 +10,7 @@ import javax.sql.DataSource;
 import io.github.redlock.sample.ShowRepository;
 
 import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -34,6 +35,13 @@ class DemoDatabase {
 		context.register(DemoDatabase.class);
 		context.refresh();
 		return context;
+	}
+
+	static void setLastSeen(ApplicationContext context, String instance, int secondsAgo) {
+		context.getBean(JdbcClient.class)
+			.sql("UPDATE demo_instance SET last_seen = DATEADD(SECOND, ?, CURRENT_TIMESTAMP) WHERE id = ?")
+			.params(-secondsAgo, instance)
+			.update();
 	}
 
 	@Bean

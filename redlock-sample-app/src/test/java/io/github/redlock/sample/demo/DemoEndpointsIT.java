@@ -195,7 +195,7 @@ class DemoEndpointsIT {
 		third.close();
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
 		await().atMost(Duration.ofSeconds(10))
-			.until(() -> shops.first().getBean(DemoRepository.class).findInstances().size() == 2);
+			.until(() -> shops.first().getBean(DemoState.class).snapshot().instances().size() == 2);
 	}
 
 }

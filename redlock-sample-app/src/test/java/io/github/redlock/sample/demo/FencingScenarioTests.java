@@ -110,6 +110,13 @@ class FencingScenarioTests {
 	}
 
 	@Test
+	void instanceWithOverdueHeartbeatKeepsItsOwnScenarioRunning() {
+		this.repository.saveFencingProgress("a", RUNNING);
+		DemoDatabase.setLastSeen(this.context, "a", 600);
+		assertThat(this.repository.findFencingProgress("a")).contains(RUNNING);
+	}
+
+	@Test
 	void failedAcquisitionIsReportedAsFailure() {
 		given(this.redlock.acquire(eq(SHOW_LOCK), any(LockOptions.class)))
 			.willThrow(NoQuorumException.forResource(SHOW_LOCK));
@@ -145,7 +152,7 @@ class FencingScenarioTests {
 	}
 
 	private ScenarioProgress progress() {
-		return this.repository.findFencingProgress().orElseThrow();
+		return this.repository.findFencingProgress("b").orElseThrow();
 	}
 
 	private String firstStep() {

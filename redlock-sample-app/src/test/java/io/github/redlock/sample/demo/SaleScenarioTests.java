@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -38,13 +39,18 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 /**
- * Tests the stored state of a sale with two instances. The tests act as the buyers.
+ * Tests the stored state of a sale with two instances. The tests run as instance A, and
+ * act as the buyers.
  */
 class SaleScenarioTests {
 
 	private final AnnotationConfigApplicationContext context = DemoDatabase.start();
 
 	private final RedlockStatus status = mock();
+
+	private final BuyerSimulator buyers = mock();
+
+	private final LocalInstance instance = mock();
 
 	private final EventLog log = new EventLog();
 
@@ -62,9 +68,12 @@ class SaleScenarioTests {
 		given(redlock.status()).willReturn(this.status);
 		given(this.status.quorum()).willReturn(2);
 		given(this.status.availableNodes()).willReturn(2);
-		this.scenario = new SaleScenario(redlock, this.sales, this.repository, mock(), this.log);
+		given(this.instance.id()).willReturn("a");
+		this.scenario = new SaleScenario(redlock, this.sales, this.repository, this.buyers, this.instance, this.log);
 		for (String id : List.of("a", "b")) {
 			this.repository.saveInstance(new InstanceView(id, id, 0, false, false, 2, List.of(), Map.of()));
+			// No heartbeat must expire while a test runs on a busy machine.
+			setLastSeen(id, -600);
 		}
 	}
 
@@ -92,7 +101,7 @@ class SaleScenarioTests {
 		for (int buyer = 1; buyer <= buyers; buyer++) {
 			addTicket(sale, buyer, available);
 		}
-		this.scenario.advance("a");
+		this.scenario.advance();
 		return current().result();
 	}
 
@@ -120,7 +129,8 @@ class SaleScenarioTests {
 		Result result = sell(true, 2, 98);
 		SaleView before = current();
 		assertThat(this.sales.finishIfComplete(before.sale())).isFalse();
-		this.scenario.advance("b");
+		given(this.instance.id()).willReturn("b");
+		this.scenario.advance();
 		assertThat(current()).isEqualTo(before);
 		assertThat(before.soldByInstance()).isEqualTo(Map.of("a", 1, "b", 1));
 		this.log.flush(this.repository, "a");
@@ -133,10 +143,10 @@ class SaleScenarioTests {
 		this.sales.setOutcome(sale, 1, Outcome.REJECTED);
 		this.sales.setOutcome(sale, 3, Outcome.NO_QUORUM);
 		addTicket(sale, 2, 99);
-		this.scenario.advance("a");
+		this.scenario.advance();
 		assertThat(current().sale().running()).isTrue();
 		this.repository.deleteInstance("b");
-		this.scenario.advance("a");
+		this.scenario.advance();
 		assertThat(current().result().level()).isEqualTo(Level.WARNING);
 		assertThat(current().result().text()).contains("their instance stopped or timed out: 1.",
 				"lack of a quorum: 1.");
@@ -147,7 +157,7 @@ class SaleScenarioTests {
 		Sale sale = start(false, 6);
 		List.of(1, 3, 5).forEach((buyer) -> addTicket(sale, buyer, 99 - buyer / 2));
 		setLastSeen("b", 6);
-		this.scenario.advance("a");
+		this.scenario.advance();
 		SaleView finished = current();
 		assertThat(finished.outcomes()).isEqualTo(Map.of(Outcome.SOLD, 3, Outcome.ABANDONED, 3));
 		setLastSeen("b", 0);
@@ -169,12 +179,14 @@ class SaleScenarioTests {
 		new TransactionTemplate(this.context.getBean(JdbcTransactionManager.class)).executeWithoutResult((status) -> {
 			addTicket(sale, 2, 99);
 			// Another thread uses another connection, as instance A would.
-			assertThat(CompletableFuture.supplyAsync(() -> this.sales.finishIfComplete(sale)).join()).isFalse();
+			CompletableFuture.runAsync(this.scenario::advance).join();
+			assertThat(current().sale().running()).isTrue();
 			if (!commits) {
 				status.setRollbackOnly();
 			}
 		});
-		assertThat(this.sales.finishIfComplete(sale)).isTrue();
+		this.scenario.advance();
+		assertThat(current().sale().running()).isFalse();
 		assertThat(current().outcomes()).isEqualTo(Map.of(Outcome.REJECTED, 1, outcome, 1));
 		assertThat(current().show()).isEqualTo(new Show(sale.showName(), 100, 100 - sold, sold));
 	}
@@ -206,27 +218,57 @@ class SaleScenarioTests {
 		// H2 keeps the current time constant within a transaction.
 		new TransactionTemplate(this.context.getBean(JdbcTransactionManager.class)).executeWithoutResult((status) -> {
 			setLastSeen("b", 4);
-			this.scenario.advance("a");
+			this.scenario.advance();
 			assertThat(current().sale().running()).isTrue();
 			setLastSeen("b", 6);
-			this.scenario.advance("a");
+			this.scenario.advance();
 			assertThat(current().result().text()).endsWith("their instance stopped or timed out: 1.");
-			assertThat(this.repository.findInstances()).extracting(InstanceView::id).doesNotContain("b");
+			assertThat(this.repository.findInstances("a")).extracting(InstanceView::id).doesNotContain("b");
 		});
 	}
 
 	private void setLastSeen(String instance, int secondsAgo) {
-		this.context.getBean(JdbcClient.class)
-			.sql("UPDATE demo_instance SET last_seen = DATEADD(SECOND, ?, CURRENT_TIMESTAMP) WHERE id = ?")
-			.params(-secondsAgo, instance)
-			.update();
+		DemoDatabase.setLastSeen(this.context, instance, secondsAgo);
 	}
 
 	@Test
-	void saleEndsIfBuyerNeverStoresItsOutcome() {
-		this.sales.add(new Sale("gala-1", true, Instant.now().minusSeconds(121), null, true), 1,
-				this.repository.findInstances());
-		this.scenario.advance("a");
+	void lateInstanceAbandonsOnlyBuyersOfOtherInstances() {
+		Sale sale = new Sale("gala-1", true, Instant.now().minusSeconds(600), null, true);
+		this.sales.add(sale, 2, this.repository.findInstances("a"));
+		setLastSeen("a", 600);
+		setLastSeen("b", 600);
+		this.scenario.advance();
+		assertThat(current().outcomes()).isEqualTo(Map.of(Outcome.ABANDONED, 1));
+		addTicket(sale, 1, 99);
+	}
+
+	@Test
+	void instanceWithOverdueHeartbeatStartsSale() {
+		this.repository.deleteInstance("b");
+		setLastSeen("a", 600);
+		assertThat(this.sales.claimBuyers(start(true, 2), "a")).containsExactly(1, 2);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "TRUE", "FALSE" })
+	void checksInstanceOfEachBuyerAtMostOnce(String active) {
+		start(true, 200);
+		JdbcClient jdbc = this.context.getBean(JdbcClient.class);
+		jdbc.sql("CREATE SEQUENCE checks").update();
+		jdbc.sql("CREATE OR REPLACE VIEW demo_active_instance AS SELECT * FROM demo_instance"
+				+ " WHERE id = 'b' AND (NEXTVAL('checks') > 0) = " + active)
+			.update();
+		this.scenario.advance();
+		assertThat(jdbc.sql("SELECT NEXTVAL('checks') - 1").query(Long.class).single()).isBetween(1L, 200L);
+	}
+
+	@Test
+	void failsOnlyOwnBuyersThatFinishedWithoutStoringTheirOutcome() {
+		Sale sale = start(true, 2);
+		given(this.buyers.haveFinished(sale)).willReturn(true);
+		this.scenario.advance();
+		addTicket(sale, 2, 99);
+		this.scenario.advance();
 		assertThat(current().result().text()).endsWith("failed with an error: 1.");
 	}
 
@@ -237,7 +279,7 @@ class SaleScenarioTests {
 		assertThatExceptionOfType(DemoConflictException.class).isThrownBy(() -> start(true, 1));
 		assertThat(current().result().level()).isEqualTo(Level.ERROR);
 		assertThat(current().result().text()).contains("did not start", "quorum");
-		this.scenario.advance("a");
+		this.scenario.advance();
 		assertThat(start(false, 1).refusal()).isNull();
 	}
 
@@ -247,7 +289,7 @@ class SaleScenarioTests {
 		assertThatExceptionOfType(DemoConflictException.class).isThrownBy(() -> start(true, 1))
 			.withMessageEndingWith("Start or resume a node.");
 		given(this.status.availableNodes()).willReturn(3);
-		this.scenario.advance("a");
+		this.scenario.advance();
 		assertThat(current().result().text())
 			.isEqualTo("The sale with the lock did not start: too few nodes were available for a quorum.");
 	}
