@@ -31,14 +31,32 @@ let state = null;
 
 const availableNodes = (instance) => instance.nodes.filter((node) => node.state !== "DOWN").length;
 
+/** Return the color and the text of the quorum status. */
+function describeQuorum(local) {
+	const available = availableNodes(local);
+	const ofAll = " of " + local.nodes.length + " nodes";
+	if (available < local.quorum) {
+		return ["bad", available + ofAll + " available (quorum lost)"];
+	}
+	if (state.pause) {
+		return ["bad", "Locking is paused"];
+	}
+	const granting = available - local.nodes.filter((node) => node.restarted).length;
+	return [granting < local.nodes.length ? "warning" : "good",
+		granting + ofAll + (granting < available ? " grant locks" : " available") + " (quorum: " + local.quorum + ")"];
+}
+
+/** The countdown has its own element, so that a screen reader does not announce each second. */
+function renderQuorum(kind, text, countdown = "") {
+	const pill = byId("quorum");
+	pill.className = "pill " + kind;
+	setText(pill.firstElementChild, text);
+	setText(pill.lastElementChild, countdown);
+}
+
 function renderHeader() {
 	const local = state.instances.find((each) => each.id === state.id);
-	const margin = availableNodes(local) - local.quorum;
-	const pill = byId("quorum");
-	const kind = margin < 0 ? "bad" : (availableNodes(local) < local.nodes.length ? "warning" : "good");
-	pill.className = "pill " + kind;
-	setText(pill, availableNodes(local) + " of " + local.nodes.length + " nodes available"
-		+ (margin < 0 ? " (quorum lost)" : " (quorum: " + local.quorum + ")"));
+	renderQuorum(...describeQuorum(local), state.pause ? " " + state.pause.remaining : "");
 	renderList(byId("instances"), state.instances, (each) => each.id, createInstance, (item, each) => {
 		item.classList.toggle("current", each.id === state.id);
 		item.querySelector(".leader").hidden = !each.leader;
@@ -263,8 +281,7 @@ function render() {
 function renderDisconnected(reason) {
 	state = null;
 	document.body.classList.remove("live");
-	byId("quorum").className = "pill bad";
-	setText(byId("quorum"), "Disconnected");
+	renderQuorum("bad", "Disconnected");
 	renderNotice(reason);
 	setText(byId("nodes-hint"), "The state of the nodes is unknown.");
 	["instances", "nodes", "locks", "locks-more"].forEach((id) => byId(id).replaceChildren());

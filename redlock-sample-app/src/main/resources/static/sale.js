@@ -5,6 +5,8 @@ import { byId, element, renderList, setEnabled, setText } from "./page.js";
 
 const RESULT_KINDS = { INFO: "", SUCCESS: "good", WARNING: "warning", ERROR: "bad" };
 
+const FAILURES = ["NO_QUORUM", "LOCKING_PAUSED", "FAILED"];
+
 const count = (sale, outcome) => sale.outcomes[outcome] || 0;
 
 /** Return the name and the value function of each row. */
@@ -18,7 +20,7 @@ function statistics(sales) {
 		["Tickets per second", (sale) => (sale.show.sold * 1000 / Math.max(1, sale.elapsedMillis)).toFixed(1)],
 		["Stale writes rejected", (sale) => sale.locked ? count(sale, "REJECTED") : "–"],
 		["Sold-out responses", (sale) => count(sale, "SOLD_OUT")],
-		["Failed purchases", (sale) => count(sale, "FAILED") + count(sale, "NO_QUORUM")],
+		["Failed purchases", (sale) => FAILURES.reduce((sum, outcome) => sum + count(sale, outcome), 0)],
 		["Buyers not served", (sale) => count(sale, "ABANDONED")]
 	];
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.github.redlock.LockLostException;
 import io.github.redlock.NoQuorumException;
+import io.github.redlock.Redlock;
 import io.github.redlock.sample.demo.EventLog.Level;
 import io.github.redlock.sample.demo.Sale.Outcome;
 import org.slf4j.Logger;
@@ -43,6 +44,8 @@ class BuyerSimulator {
 	 */
 	private final Map<String, Integer> running = new ConcurrentHashMap<>();
 
+	private final Redlock redlock;
+
 	private final DemoTicketService tickets;
 
 	private final SaleRepository sales;
@@ -51,7 +54,9 @@ class BuyerSimulator {
 
 	private final EventLog log;
 
-	BuyerSimulator(DemoTicketService tickets, SaleRepository sales, DemoExecutor executor, EventLog log) {
+	BuyerSimulator(Redlock redlock, DemoTicketService tickets, SaleRepository sales, DemoExecutor executor,
+			EventLog log) {
+		this.redlock = redlock;
 		this.tickets = tickets;
 		this.sales = sales;
 		this.executor = executor;
@@ -104,7 +109,8 @@ class BuyerSimulator {
 			return ex.isRolledBack() ? Outcome.REJECTED : Outcome.FAILED;
 		}
 		catch (NoQuorumException ex) {
-			return Outcome.NO_QUORUM;
+			return LockingPause.ofQuorum(this.redlock.status()).isPresent() ? Outcome.LOCKING_PAUSED
+					: Outcome.NO_QUORUM;
 		}
 		catch (RuntimeException ex) {
 			logger.info("Purchase by buyer {} failed: {}", buyer, ex.getMessage());

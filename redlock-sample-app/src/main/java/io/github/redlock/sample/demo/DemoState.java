@@ -179,7 +179,8 @@ class DemoState {
 		instances.put(this.instance.id(), localView());
 		DatabaseState database = (current != null) ? DatabaseState.AVAILABLE
 				: this.lastAccessFailed ? DatabaseState.UNAVAILABLE : DatabaseState.WAITING;
-		return new Snapshot(this.instance.id(), database, instances.values(), this.locks.view(), data.sales(),
+		return new Snapshot(this.instance.id(), database, instances.values(),
+				LockingPause.ofQuorum(this.redlock.status()).orElse(null), this.locks.view(), data.sales(),
 				data.fencing(), data.events());
 	}
 
@@ -212,13 +213,14 @@ class DemoState {
 	 * @param id the ID of this instance
 	 * @param database whether the stored data is known, and if not, why
 	 * @param instances the active instances, which always include this instance
+	 * @param pause the pause that prevents this instance from locking, or {@code null}
 	 * @param locks the held locks
 	 * @param sales the latest sale of each type, newest first
 	 * @param fencing the progress of the latest fencing scenario
 	 * @param events the recent log entries, newest first
 	 */
-	record Snapshot(String id, DatabaseState database, Collection<InstanceView> instances, LocksView locks,
-			List<SaleView> sales, ScenarioProgress fencing, List<Event> events) {
+	record Snapshot(String id, DatabaseState database, Collection<InstanceView> instances, @Nullable LockingPause pause,
+			LocksView locks, List<SaleView> sales, ScenarioProgress fencing, List<Event> events) {
 	}
 
 }

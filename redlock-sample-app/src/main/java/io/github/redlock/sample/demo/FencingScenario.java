@@ -106,7 +106,7 @@ class FencingScenario {
 					"Try again when it is free."));
 		}
 		catch (NoQuorumException ex) {
-			throw refuse(Refusal.NO_QUORUM);
+			throw refuse(Refusal.noQuorum(this.redlock.status()));
 		}
 	}
 
@@ -142,7 +142,8 @@ class FencingScenario {
 		catch (RuntimeException ex) {
 			// A stop interrupts the acquisition. The other instances report the stop.
 			if (!this.executor.isStopped()) {
-				run.fail("Scenario failed: " + ex.getMessage());
+				run.fail("Scenario failed: " + ((ex instanceof NoQuorumException)
+						? Refusal.noQuorum(this.redlock.status()).reason() : ex.getMessage()));
 			}
 		}
 	}

@@ -35,9 +35,10 @@ record InstanceView(String id, String name, int port, boolean leader, boolean in
 	 * @param roundTripMicros the round-trip time of the last successful probe
 	 * @param server the server name and version, if known
 	 * @param error the most recent error, or {@code null} if the node is healthy
+	 * @param restarted whether the node is available, but grants no lock after a restart
 	 */
 	record NodeView(String name, NodeState state, long timeInStateMillis, @Nullable Long roundTripMicros,
-			@Nullable String server, @Nullable String error) {
+			@Nullable String server, @Nullable String error, boolean restarted) {
 	}
 
 	/**

@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.github.redlock.RedlockStatus;
-import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.sample.demo.InstanceView.NodeState;
 import io.github.redlock.sample.demo.InstanceView.NodeView;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
@@ -55,7 +55,15 @@ class NodeMonitor {
 		NodeState state = state(node);
 		return new NodeView(node.name(), state, node.timeInState().toMillis(),
 				node.roundTrip().map((time) -> time.toNanos() / NANOS_PER_MICRO).orElse(null),
-				node.server().orElse(null), (state != NodeState.UP) ? node.error().orElse(null) : null);
+				node.server().orElse(null), (state != NodeState.UP) ? describeProblem(node) : null,
+				LockingPause.ofNode(node).isPresent());
+	}
+
+	private static @Nullable String describeProblem(NodeStatus node) {
+		return LockingPause.ofNode(node)
+			.map((pause) -> "may have lost locks in a restart, so it grants no new lock " + pause.remaining())
+			.or(node::error)
+			.orElse(null);
 	}
 
 	private NodeState state(NodeStatus node) {
@@ -65,9 +73,7 @@ class NodeMonitor {
 		Long failed = this.failedAt.get(node.name());
 		boolean failedRecently = failed != null && System.nanoTime() - failed < FAILURE_WINDOW.toNanos();
 		boolean slow = node.roundTrip().filter((time) -> time.compareTo(SLOW_ROUND_TRIP) > 0).isPresent();
-		boolean restarted = node.reason()
-			.filter((reason) -> reason == FailureReason.RESTARTED || reason == FailureReason.QUARANTINED)
-			.isPresent();
+		boolean restarted = LockingPause.ofNode(node).isPresent();
 		return (failedRecently || slow || restarted) ? NodeState.DEGRADED : NodeState.UP;
 	}
 

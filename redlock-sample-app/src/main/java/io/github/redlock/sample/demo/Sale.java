@@ -50,6 +50,9 @@ record Sale(String showName, boolean locked, Instant opensAt, @Nullable String r
 		/** Too few nodes were available to acquire the lock. */
 		NO_QUORUM,
 
+		/** Too few nodes granted locks, because of a {@link LockingPause}. */
+		LOCKING_PAUSED,
+
 		/** The purchase failed with another error. */
 		FAILED,
 

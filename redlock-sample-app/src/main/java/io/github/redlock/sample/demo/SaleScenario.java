@@ -80,8 +80,8 @@ class SaleScenario {
 
 	private @Nullable Refusal findRefusal(boolean locked, List<InstanceView> instances) {
 		RedlockStatus status = this.redlock.status();
-		if (locked && status.availableNodes() < status.quorum()) {
-			return Refusal.NO_QUORUM;
+		if (locked && (status.availableNodes() < status.quorum() || LockingPause.ofQuorum(status).isPresent())) {
+			return Refusal.noQuorum(status);
 		}
 		return instances.isEmpty() ? new Refusal("the application was still starting.", "Try again in a moment.")
 				: null;

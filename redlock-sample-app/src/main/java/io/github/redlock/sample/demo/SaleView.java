@@ -83,6 +83,8 @@ record SaleView(Sale sale, Show show, int buyers, Map<Outcome, Integer> outcomes
 		List<String> problems = new ArrayList<>();
 		addProblem(problems, Outcome.ABANDONED, "Buyers not served because their instance stopped or timed out");
 		addProblem(problems, Outcome.NO_QUORUM, "Purchases that failed for lack of a quorum");
+		addProblem(problems, Outcome.LOCKING_PAUSED,
+				"Purchases that failed because locking was paused after a restart");
 		addProblem(problems, Outcome.FAILED, "Purchases that failed with an error");
 		Level level = !this.show.isConsistent() ? Level.ERROR : problems.isEmpty() ? Level.SUCCESS : Level.WARNING;
 		return new Result(level, "Sale " + type + ": " + describeInventory() + String.join("", problems));

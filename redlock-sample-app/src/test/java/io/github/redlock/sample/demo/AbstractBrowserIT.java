@@ -149,7 +149,7 @@ abstract class AbstractBrowserIT {
 	}
 
 	static String containsText(String selector, String text) {
-		return "document.querySelector(\"" + selector + "\").textContent.includes(\"" + text + "\")";
+		return "document.querySelector(\"" + selector + "\")?.textContent.includes(\"" + text + "\")";
 	}
 
 	static RedisProcess server(int index) {

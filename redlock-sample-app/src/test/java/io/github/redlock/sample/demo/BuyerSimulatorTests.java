@@ -9,12 +9,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
+import io.github.redlock.NoQuorumException;
+import io.github.redlock.Redlock;
 import io.github.redlock.sample.demo.Sale.Outcome;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.dao.QueryTimeoutException;
 
+import static io.github.redlock.sample.demo.NodeStatuses.restarted;
+import static io.github.redlock.sample.demo.NodeStatuses.status;
+import static io.github.redlock.sample.demo.NodeStatuses.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.INSTANT;
 import static org.awaitility.Awaitility.await;
@@ -33,11 +38,14 @@ class BuyerSimulatorTests {
 
 	private final DemoExecutor executor = new DemoExecutor();
 
+	private final Redlock redlock = mock();
+
 	private final DemoTicketService tickets = mock();
 
 	private final SaleRepository sales = mock();
 
-	private final BuyerSimulator buyers = new BuyerSimulator(this.tickets, this.sales, this.executor, new EventLog());
+	private final BuyerSimulator buyers = new BuyerSimulator(this.redlock, this.tickets, this.sales, this.executor,
+			new EventLog());
 
 	private final Sale sale = new Sale("gala-1", true, Instant.now(), null, true);
 
@@ -67,6 +75,14 @@ class BuyerSimulatorTests {
 		assertThat(this.buyers.haveFinished(this.sale)).isFalse();
 		purchase.complete(false);
 		await().atMost(TIMEOUT).until(() -> this.buyers.haveFinished(this.sale));
+	}
+
+	@Test
+	void reportsPauseThatBeginsDuringSale() throws InterruptedException {
+		given(this.redlock.status()).willReturn(status(restarted(25), restarted(27), up()));
+		given(this.tickets.sell("gala-1", 1)).willThrow(NoQuorumException.forResource("show:gala-1"));
+		this.buyers.start(this.sale, 1);
+		then(this.sales).should(timeout(TIMEOUT.toMillis())).setOutcome(this.sale, 1, Outcome.LOCKING_PAUSED);
 	}
 
 	@Test

@@ -124,6 +124,7 @@ class DemoInstancesIT extends AbstractBrowserIT {
 		waitForInstances(this.page, 2);
 		waitFor(other, containsText("#result", "No sale has been run yet.")
 				+ " && document.querySelectorAll('.badge.good').length === 3");
+		waitFor(this.page, "document.querySelector('#quorum.good')");
 	}
 
 	private void assertSameFigures(Browser.Page other) {

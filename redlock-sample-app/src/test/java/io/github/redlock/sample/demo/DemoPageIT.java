@@ -15,9 +15,14 @@ import io.github.redlock.LockHandle;
 import io.github.redlock.LockOptions;
 import io.github.redlock.Redlock;
 import io.github.redlock.sample.ShowRepository;
+import io.github.redlock.sample.embedded.RedisProcess;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol.Command;
 import tools.jackson.databind.JsonNode;
 
 import org.springframework.context.ConfigurableApplicationContext;
@@ -29,6 +34,7 @@ import static org.awaitility.Awaitility.await;
  * Browser tests for the demo page with two running instances. Run with
  * {@code -Dscreenshots=true} to update the screenshots in the documentation.
  */
+@TestMethodOrder(OrderAnnotation.class)
 class DemoPageIT extends AbstractBrowserIT {
 
 	private static final int SMALL_PHONE = 320;
@@ -279,6 +285,38 @@ class DemoPageIT extends AbstractBrowserIT {
 		this.page.click(button(0, "restart"));
 		this.page.click(button(1, "restart"));
 		waitFor(this.page, containsText("#quorum", "3 of 3 nodes available"));
+	}
+
+	/** Runs last, because the next test would wait 30 seconds for the pause to end. */
+	@Test
+	@Order(Integer.MAX_VALUE)
+	void explainsPauseAfterTwoNodesRestartWithoutData() {
+		this.expectedErrors.add("status of 409");
+		restartWithoutData(server(0));
+		restartWithoutData(server(1));
+		waitFor(this.page, containsText("#quorum.bad", "Locking is paused"));
+		assertThat(this.page.text("#quorum")).matches("Locking is paused for another \\d+ s");
+		assertThat(this.page.text(node(0) + " .error")).containsPattern("no new lock for another \\d+ s")
+			.doesNotContain("appendonly");
+		String refusal = "did not start: locking was paused for another \\d+ s";
+		click(this.page, "#sale-locked");
+		waitFor(this.page, containsText("#toast", "The sale did not start"));
+		assertThat(this.page.text("#toast")).containsPattern(refusal).doesNotContain("resume a node");
+		click(this.page, "#fencing-start");
+		waitFor(this.page, containsText("#toast", "The scenario did not start"));
+		assertThat(this.page.text("#toast")).containsPattern(refusal).doesNotContain("resume a node");
+	}
+
+	private static void restartWithoutData(RedisProcess server) {
+		try (Jedis jedis = new Jedis("127.0.0.1", server.port())) {
+			// Block further writes, or an instance could store a new marker before the
+			// restart, and then consider the data complete.
+			jedis.sendCommand(Command.MULTI);
+			jedis.sendCommand(Command.FLUSHALL);
+			jedis.sendCommand(Command.CLIENT, "PAUSE", String.valueOf(TIMEOUT.toMillis()), "WRITE");
+			jedis.sendCommand(Command.EXEC);
+		}
+		server.restart();
 	}
 
 	@Test

@@ -25,12 +25,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
+import static io.github.redlock.sample.demo.NodeStatuses.down;
+import static io.github.redlock.sample.demo.NodeStatuses.restarted;
+import static io.github.redlock.sample.demo.NodeStatuses.status;
+import static io.github.redlock.sample.demo.NodeStatuses.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willReturn;
 import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.timeout;
@@ -58,6 +63,7 @@ class FencingScenarioTests {
 
 	@BeforeEach
 	void start() {
+		given(this.redlock.status()).willReturn(status(up(), down(), down()));
 		LocalInstance instance = mock();
 		given(instance.id()).willReturn("a");
 		this.scenario = new FencingScenario(this.redlock, mock(), this.repository, mock(), this.executor, instance,
@@ -124,6 +130,16 @@ class FencingScenarioTests {
 		assertThat(firstStep()).startsWith("Scenario failed: ");
 	}
 
+	@Test
+	void namesPauseThatPreventsStartOrAcquisition() {
+		given(this.redlock.status()).willReturn(status(restarted(25), restarted(27), up()));
+		assertStartFails(NoQuorumException.forResource(SCENARIO_LOCK), "locking was paused for another 25 s");
+		given(this.redlock.acquire(eq(SHOW_LOCK), any(LockOptions.class)))
+			.willThrow(NoQuorumException.forResource(SHOW_LOCK));
+		runScenario();
+		assertThat(firstStep()).startsWith("Scenario failed: locking was paused for another 25 s");
+	}
+
 	@ParameterizedTest
 	@ValueSource(strings = { "a", "b" })
 	void resumedInstanceLeavesResultOfLaterRunAlone(String instanceOfLaterRun) {
@@ -146,7 +162,7 @@ class FencingScenarioTests {
 
 	private void runScenario() {
 		LockHandle lock = mock();
-		given(this.redlock.acquire(eq(SCENARIO_LOCK), any(LockOptions.class))).willReturn(lock);
+		willReturn(lock).given(this.redlock).acquire(eq(SCENARIO_LOCK), any(LockOptions.class));
 		this.scenario.start();
 		then(lock).should(timeout(30_000)).release();
 	}

@@ -43,7 +43,7 @@ class NodeMonitorTests {
 	@Test
 	void reportsAvailableNodeAsUpWithoutPreviousError() {
 		assertThat(view(true, Duration.ofMillis(2)))
-			.isEqualTo(new NodeView("a:1", NodeState.UP, 7000, 2000L, "Redis 7.0.15", null));
+			.isEqualTo(new NodeView("a:1", NodeState.UP, 7000, 2000L, "Redis 7.0.15", null, false));
 	}
 
 	@Test

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 
 import io.github.redlock.Redlock;
-import io.github.redlock.RedlockStatus;
 import io.github.redlock.sample.Show;
 import io.github.redlock.sample.ShowRepository;
 import io.github.redlock.sample.demo.EventLog.Event;
@@ -32,6 +31,10 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
+import static io.github.redlock.sample.demo.NodeStatuses.down;
+import static io.github.redlock.sample.demo.NodeStatuses.restarted;
+import static io.github.redlock.sample.demo.NodeStatuses.status;
+import static io.github.redlock.sample.demo.NodeStatuses.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -46,7 +49,7 @@ class SaleScenarioTests {
 
 	private final AnnotationConfigApplicationContext context = DemoDatabase.start();
 
-	private final RedlockStatus status = mock();
+	private final Redlock redlock = mock();
 
 	private final BuyerSimulator buyers = mock();
 
@@ -64,12 +67,10 @@ class SaleScenarioTests {
 	void start() {
 		this.sales = this.context.getBean(SaleRepository.class);
 		this.repository = this.context.getBean(DemoRepository.class);
-		Redlock redlock = mock();
-		given(redlock.status()).willReturn(this.status);
-		given(this.status.quorum()).willReturn(2);
-		given(this.status.availableNodes()).willReturn(2);
+		given(this.redlock.status()).willReturn(status(up(), up(), down()));
 		given(this.instance.id()).willReturn("a");
-		this.scenario = new SaleScenario(redlock, this.sales, this.repository, this.buyers, this.instance, this.log);
+		this.scenario = new SaleScenario(this.redlock, this.sales, this.repository, this.buyers, this.instance,
+				this.log);
 		for (String id : List.of("a", "b")) {
 			this.repository.saveInstance(new InstanceView(id, id, 0, false, false, 2, List.of(), Map.of()));
 			// No heartbeat must expire while a test runs on a busy machine.
@@ -275,7 +276,7 @@ class SaleScenarioTests {
 	@Test
 	void onlySaleWithoutLockStartsWithoutQuorum() {
 		sell(true, 1, 99);
-		given(this.status.availableNodes()).willReturn(1);
+		given(this.redlock.status()).willReturn(status(up(), down(), down()));
 		assertThatExceptionOfType(DemoConflictException.class).isThrownBy(() -> start(true, 1));
 		assertThat(current().result().level()).isEqualTo(Level.ERROR);
 		assertThat(current().result().text()).contains("did not start", "quorum");
@@ -285,13 +286,23 @@ class SaleScenarioTests {
 
 	@Test
 	void storedRefusalStaysTrueAfterNodesAreBack() {
-		given(this.status.availableNodes()).willReturn(1);
+		given(this.redlock.status()).willReturn(status(up(), down(), down()));
 		assertThatExceptionOfType(DemoConflictException.class).isThrownBy(() -> start(true, 1))
 			.withMessageEndingWith("Start or resume a node.");
-		given(this.status.availableNodes()).willReturn(3);
+		given(this.redlock.status()).willReturn(status(up(), up(), up()));
 		this.scenario.advance();
 		assertThat(current().result().text())
 			.isEqualTo("The sale with the lock did not start: too few nodes were available for a quorum.");
+	}
+
+	@Test
+	void onlySaleWithoutLockStartsWhileLockingIsPaused() {
+		given(this.redlock.status()).willReturn(status(restarted(25), restarted(27), up()));
+		assertThatExceptionOfType(DemoConflictException.class).isThrownBy(() -> start(true, 1))
+			.withMessage("The sale did not start: locking was paused for another 25 s, because a restart may have"
+					+ " lost locks. Try again after the pause.");
+		this.scenario.advance();
+		assertThat(start(false, 1).refusal()).isNull();
 	}
 
 	@Test
