@@ -2,6 +2,7 @@
 
 import { button, byId, duration, element, onClick, renderList, post, seconds, setAttribute, setText, setEnabled } from "./page.js";
 import { renderSales } from "./sale.js";
+import { restoreScrollPosition } from "./scroll.js";
 
 const NODE_STATES = {
 	UP: { text: "Up", kind: "good", symbol: "●" },
@@ -275,6 +276,7 @@ function render() {
 	renderSales(state.sales, known);
 	renderFencing(state.fencing, known);
 	renderLog(state.events, known);
+	restoreScrollPosition();
 }
 
 /** Remove everything that the page can no longer know to be true. */

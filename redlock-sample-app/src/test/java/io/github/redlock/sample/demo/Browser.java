@@ -202,6 +202,8 @@ final class Browser implements AutoCloseable {
 
 		private final List<String> requests = new CopyOnWriteArrayList<>();
 
+		private volatile CompletableFuture<Void> navigation = new CompletableFuture<>();
+
 		Page(String target, String session) {
 			this.target = target;
 			this.session = session;
@@ -221,6 +223,7 @@ final class Browser implements AutoCloseable {
 				}
 				case "Log.entryAdded" -> this.errors.add(details.path("entry").toString());
 				case "Network.requestWillBeSent" -> this.requests.add(details.path("request").path("url").asString());
+				case "Page.frameNavigated" -> this.navigation.complete(null);
 				default -> {
 				}
 			}
@@ -280,6 +283,22 @@ final class Browser implements AutoCloseable {
 		 */
 		void holdRequests(String pattern) {
 			send("Fetch.enable", Map.of("patterns", List.of(Map.of("urlPattern", pattern))));
+		}
+
+		/**
+		 * Reload the page, and wait until the new document has replaced the old one.
+		 */
+		void reload() {
+			this.navigation = new CompletableFuture<>();
+			send("Page.reload", Map.of());
+			this.navigation.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+		}
+
+		/**
+		 * Wait until the browser has applied the pending layout and scrolling.
+		 */
+		void awaitFrames() {
+			evaluate("new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))");
 		}
 
 		void press(String key, int code, String text) {

@@ -28,6 +28,7 @@ import tools.jackson.databind.JsonNode;
 import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -388,6 +389,22 @@ class DemoPageIT extends AbstractBrowserIT {
 		assertThat(order).containsSubsequence("pause", "kill", "restart", "flush", "sale-locked", "sale-unlocked",
 				"hold-resource", "hold-seconds", "hold-start", "fencing-start", "log");
 		waitFor(this.page, "document.querySelector('#steps li[aria-current]')");
+	}
+
+	@Test
+	void reloadKeepsScrollPositionOnSmallPhone() {
+		this.page.setViewport(SMALL_PHONE, 640, false);
+		for (String id : List.of("sale-locked", "log-title")) {
+			int position = this.page
+				.evaluate("document.getElementById('" + id + "').scrollIntoView({ block: 'center' }); scrollY")
+				.asInt();
+			this.page.awaitFrames();
+			this.page.reload();
+			waitFor(this.page, "document.readyState === 'complete' && document.body.classList.contains('live')");
+			this.page.awaitFrames();
+			// In the meantime, a lock can expire or a node can show an error.
+			assertThat(this.page.evaluate("scrollY").asInt()).as(id).isCloseTo(position, within(400));
+		}
 	}
 
 	@Test
