@@ -5,7 +5,7 @@ import { byId, element, renderList, setEnabled, setText } from "./page.js";
 
 const RESULT_KINDS = { INFO: "", SUCCESS: "good", WARNING: "warning", ERROR: "bad" };
 
-const FAILURES = ["NO_QUORUM", "LOCKING_PAUSED", "FAILED"];
+const FAILURES = ["WAIT_TIMED_OUT", "NO_QUORUM", "LOCKING_PAUSED", "FAILED"];
 
 const count = (sale, outcome) => sale.outcomes[outcome] || 0;
 

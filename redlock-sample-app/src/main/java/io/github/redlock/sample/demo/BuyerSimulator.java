@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.github.redlock.LockContentionException;
 import io.github.redlock.LockLostException;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
@@ -107,6 +108,9 @@ class BuyerSimulator {
 					"Buyer " + buyer + (paused ? " paused on purpose until its lock had expired" : " lost the lock")
 							+ (ex.isRolledBack() ? "; its write was rejected" : ""));
 			return ex.isRolledBack() ? Outcome.REJECTED : Outcome.FAILED;
+		}
+		catch (LockContentionException ex) {
+			return Outcome.WAIT_TIMED_OUT;
 		}
 		catch (NoQuorumException ex) {
 			return LockingPause.ofQuorum(this.redlock.status()).isPresent() ? Outcome.LOCKING_PAUSED

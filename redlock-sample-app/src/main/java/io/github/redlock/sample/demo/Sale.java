@@ -47,6 +47,9 @@ record Sale(String showName, boolean locked, Instant opensAt, @Nullable String r
 		/** The write was rejected because the buyer had lost the lock. */
 		REJECTED,
 
+		/** Other buyers held the lock until the wait time had elapsed. */
+		WAIT_TIMED_OUT,
+
 		/** Too few nodes were available to acquire the lock. */
 		NO_QUORUM,
 

@@ -82,6 +82,7 @@ record SaleView(Sale sale, Show show, int buyers, Map<Outcome, Integer> outcomes
 		}
 		List<String> problems = new ArrayList<>();
 		addProblem(problems, Outcome.ABANDONED, "Buyers not served because their instance stopped or timed out");
+		addProblem(problems, Outcome.WAIT_TIMED_OUT, "Purchases that timed out while waiting for the lock");
 		addProblem(problems, Outcome.NO_QUORUM, "Purchases that failed for lack of a quorum");
 		addProblem(problems, Outcome.LOCKING_PAUSED,
 				"Purchases that failed because locking was paused after a restart");

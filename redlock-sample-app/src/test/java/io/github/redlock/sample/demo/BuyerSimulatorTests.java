@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
+import io.github.redlock.LockContentionException;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
 import io.github.redlock.sample.demo.Sale.Outcome;
@@ -75,6 +76,13 @@ class BuyerSimulatorTests {
 		assertThat(this.buyers.haveFinished(this.sale)).isFalse();
 		purchase.complete(false);
 		await().atMost(TIMEOUT).until(() -> this.buyers.haveFinished(this.sale));
+	}
+
+	@Test
+	void reportsElapsedWaitTimeAsTimeout() throws InterruptedException {
+		given(this.tickets.sell("gala-1", 1)).willThrow(LockContentionException.forResource("show:gala-1"));
+		this.buyers.start(this.sale, 1);
+		then(this.sales).should(timeout(TIMEOUT.toMillis())).setOutcome(this.sale, 1, Outcome.WAIT_TIMED_OUT);
 	}
 
 	@Test

@@ -153,6 +153,14 @@ class SaleScenarioTests {
 				"lack of a quorum: 1.");
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "WAIT_TIMED_OUT, timed out while waiting for the lock", "LOCKING_PAUSED, paused after a restart" })
+	void resultNamesCauseOfFailedPurchase(Outcome outcome, String cause) {
+		this.sales.setOutcome(start(true, 1), 1, outcome);
+		this.scenario.advance();
+		assertThat(current().result().text()).endsWith(cause + ": 1.");
+	}
+
 	@Test
 	void buyersOfResumedInstanceCannotChangeFinishedSale() throws InterruptedException {
 		Sale sale = start(false, 6);
