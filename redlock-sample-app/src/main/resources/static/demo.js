@@ -219,7 +219,8 @@ function updateLock(item, lock) {
 
 // ---- Fencing
 
-function renderFencing({ running, steps }, known) {
+function renderFencing({ running, steps, refusal }, known) {
+	setText(byId("fencing-refusal"), refusal ?? "");
 	setEnabled(byId("fencing-start"), known && !running);
 	setText(byId("fencing-start"), running ? "Running…" : "Simulate a paused client");
 	renderList(byId("steps"), steps, (step) => step.title, createStep, updateStep);

@@ -44,7 +44,8 @@ export function renderSales(views, known) {
 			cell.classList.toggle("oversold", name === "Oversold" && sale?.oversold > 0);
 		});
 	});
-	const result = views[0]?.result ?? { level: "INFO", text: known ? "No sale has been run yet." : "The state of the sale is unknown." };
+	setText(byId("sale-refusal"), views[0]?.sale.refusal ? views[0].result.text : "");
+	const result = sales[0]?.result ?? { level: "INFO", text: known ? "No sale has been run yet." : "The state of the sale is unknown." };
 	byId("result").className = "result " + RESULT_KINDS[result.level];
 	setText(byId("result"), result.text);
 	const canStart = known && !views.some((view) => view.sale.running);

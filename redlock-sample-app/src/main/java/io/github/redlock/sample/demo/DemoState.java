@@ -215,7 +215,8 @@ class DemoState {
 	 * @param instances the active instances, which always include this instance
 	 * @param pause the pause that prevents this instance from locking, or {@code null}
 	 * @param locks the held locks
-	 * @param sales the latest sale of each type, newest first
+	 * @param sales the latest sale of each type and any later sale that did not start,
+	 * newest first
 	 * @param fencing the progress of the latest fencing scenario
 	 * @param events the recent log entries, newest first
 	 */

@@ -111,14 +111,15 @@ class FencingScenario {
 	}
 
 	/**
-	 * Replace the previous result with the reason, unless a scenario is running.
+	 * Store the reason alongside the previous result, unless a scenario is running.
 	 */
 	private DemoConflictException refuse(Refusal refusal) {
-		if (this.repository.findFencingProgress(this.instance.id()).filter(ScenarioProgress::running).isPresent()) {
+		ScenarioProgress previous = this.repository.findFencingProgress(this.instance.id()).orElse(NOT_STARTED);
+		if (previous.running()) {
 			return new DemoConflictException("The fencing scenario is already running. Wait for it to finish.");
 		}
 		String prefix = "The scenario did not start: ";
-		this.repository.saveFencingProgress(this.instance.id(), NOT_STARTED.fail(prefix + refusal.reason()));
+		this.repository.saveFencingProgress(this.instance.id(), previous.withRefusal(prefix + refusal.reason()));
 		return new DemoConflictException(prefix + refusal.withAdvice());
 	}
 

@@ -56,14 +56,17 @@ class SaleRepository {
 
 	/**
 	 * Replace the previous sale of the same type, and assign the buyers to the given
-	 * instances in turn.
+	 * instances in turn. A sale that did not start has no figures, so it replaces only an
+	 * earlier sale that did not start.
 	 * @throws DuplicateKeyException if a sale is running
 	 */
 	@Transactional
 	public void add(Sale sale, int buyers, List<InstanceView> instances) {
-		String previous = "(SELECT show_name FROM demo_sale WHERE locked = ? AND running IS NULL)";
-		update("DELETE FROM ticket WHERE show_name IN " + previous, sale.locked());
-		update("DELETE FROM show WHERE name IN " + previous, sale.locked());
+		String previous = "(SELECT show_name FROM demo_sale"
+				+ " WHERE running IS NULL AND (refusal IS NOT NULL OR (? AND locked = ?)))";
+		boolean starts = sale.refusal() == null;
+		update("DELETE FROM ticket WHERE show_name IN " + previous, starts, sale.locked());
+		update("DELETE FROM show WHERE name IN " + previous, starts, sale.locked());
 		update("INSERT INTO show (name, capacity, available) VALUES (?, ?, ?)", sale.showName(), SEATS, SEATS);
 		this.jdbc.sql("INSERT INTO demo_sale VALUES (:showName, :locked, :opensAt, :refusal, TRUE)")
 			.paramSource(sale)

@@ -56,8 +56,8 @@ class SaleScenario {
 	}
 
 	/**
-	 * Start a sale. A sale that cannot start is stored too, so that its reason replaces
-	 * the previous result on all pages.
+	 * Start a sale. A sale that cannot start is stored too, so that all pages show its
+	 * reason above the previous result.
 	 * @throws DemoConflictException if the sale did not start
 	 */
 	void start(boolean locked, int buyers) {

@@ -8,27 +8,34 @@ package io.github.redlock.sample.demo;
 import java.util.ArrayList;
 import java.util.List;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Immutable snapshot of the progress of the fencing scenario.
  *
  * @param running whether the scenario is running
  * @param steps the steps in execution order
+ * @param refusal the reason why a later run did not start, or {@code null}
  */
-record ScenarioProgress(boolean running, List<Step> steps) {
+record ScenarioProgress(boolean running, List<Step> steps, @Nullable String refusal) {
 
 	static ScenarioProgress pending(List<String> titles) {
 		return new ScenarioProgress(false,
-				titles.stream().map((title) -> new Step(title, "", StepState.PENDING)).toList());
+				titles.stream().map((title) -> new Step(title, "", StepState.PENDING)).toList(), null);
 	}
 
 	ScenarioProgress start() {
-		return new ScenarioProgress(true, this.steps);
+		return new ScenarioProgress(true, this.steps, null);
+	}
+
+	ScenarioProgress withRefusal(String refusal) {
+		return new ScenarioProgress(this.running, this.steps, refusal);
 	}
 
 	ScenarioProgress withStep(int index, String text, StepState state) {
 		List<Step> changed = new ArrayList<>(this.steps);
 		changed.set(index, new Step(this.steps.get(index).title(), text, state));
-		return new ScenarioProgress(this.running, List.copyOf(changed));
+		return new ScenarioProgress(this.running, List.copyOf(changed), this.refusal);
 	}
 
 	/**
@@ -41,7 +48,7 @@ record ScenarioProgress(boolean running, List<Step> steps) {
 	}
 
 	ScenarioProgress finish() {
-		return new ScenarioProgress(false, this.steps);
+		return new ScenarioProgress(false, this.steps, this.refusal);
 	}
 
 	/**

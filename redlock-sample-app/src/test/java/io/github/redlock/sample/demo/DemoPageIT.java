@@ -122,10 +122,12 @@ class DemoPageIT extends AbstractBrowserIT {
 		server(1).kill();
 		waitFor(this.page, containsText("#quorum", "quorum lost"));
 		click(this.page, "#sale-locked");
-		waitFor(this.page, containsText("#result", "did not start"));
-		assertThat(this.page.text("#result.bad")).contains("quorum");
-		assertThat(statistic("Tickets sold", 1)).isEqualTo("–");
+		waitFor(this.page, containsText("#sale-refusal", "did not start"));
+		assertThat(this.page.text("#sale-refusal")).contains("quorum");
+		assertThat(this.page.text("#result.good")).contains("100 of 100 seats sold");
+		assertThat(statistic("Tickets sold", 1)).isEqualTo("100");
 		runSaleWithoutLock();
+		assertThat(this.page.text("#sale-refusal")).isEmpty();
 		assertThat(Integer.parseInt(statistic("Oversold", 2))).isPositive();
 		assertThat(this.page.isTrue("document.querySelector('.line.unlocked')")).isTrue();
 	}
@@ -282,7 +284,7 @@ class DemoPageIT extends AbstractBrowserIT {
 				+ containsText("#locks", "1 waiting on this instance"));
 		this.page.click("#fencing-start");
 		this.expectedErrors.add("status of 409");
-		waitFor(this.page, containsText("#steps li:first-child", "did not start"));
+		waitFor(this.page, containsText("#fencing-refusal", "did not start"));
 		this.page.click(button(0, "restart"));
 		this.page.click(button(1, "restart"));
 		waitFor(this.page, containsText("#quorum", "3 of 3 nodes available"));

@@ -15,7 +15,6 @@ import io.github.redlock.LockNotAcquiredException.Reason;
 import io.github.redlock.LockOptions;
 import io.github.redlock.NoQuorumException;
 import io.github.redlock.Redlock;
-import io.github.redlock.sample.demo.ScenarioProgress.Step;
 import io.github.redlock.sample.demo.ScenarioProgress.StepState;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,21 +77,26 @@ class FencingScenarioTests {
 	}
 
 	@Test
-	void failureReplacesPreviousResultIfAnotherCallerHoldsLockOfScenario() {
-		this.repository.saveFencingProgress("a", RUNNING.withStep(6, "Rejected", StepState.REJECTED).finish());
+	void refusalKeepsPreviousResultAndEndsWithNextRun() {
+		ScenarioProgress previous = RUNNING.withStep(6, "Rejected", StepState.REJECTED).finish();
+		this.repository.saveFencingProgress("a", previous);
 		assertStartFails(LockContentionException.forResource(SCENARIO_LOCK), "held the lock demo:fencing");
-		assertThat(progress().steps()).extracting(Step::state)
-			.contains(StepState.FAILED)
-			.doesNotContain(StepState.REJECTED);
-		assertThat(firstStep()).contains("did not start", SCENARIO_LOCK);
+		assertThat(progress().steps()).isEqualTo(previous.steps());
+		assertThat(progress().refusal()).contains("did not start", SCENARIO_LOCK);
+		given(this.redlock.acquire(eq(SHOW_LOCK), any(LockOptions.class)))
+			.willThrow(NoQuorumException.forResource(SHOW_LOCK));
+		runScenario();
+		assertThat(progress().refusal()).isNull();
 	}
 
 	@Test
 	void storedRefusalStaysTrueAfterItsCauseHasEnded() {
 		assertStartFails(NoQuorumException.forResource(SCENARIO_LOCK), "quorum");
-		assertThat(firstStep()).isEqualTo("The scenario did not start: too few nodes were available for a quorum.");
+		assertThat(progress().refusal())
+			.isEqualTo("The scenario did not start: too few nodes were available for a quorum.");
 		assertStartFails(LockContentionException.forResource(SCENARIO_LOCK), "Try again when it is free.");
-		assertThat(firstStep()).isEqualTo("The scenario did not start: another caller held the lock demo:fencing.");
+		assertThat(progress().refusal())
+			.isEqualTo("The scenario did not start: another caller held the lock demo:fencing.");
 	}
 
 	@Test

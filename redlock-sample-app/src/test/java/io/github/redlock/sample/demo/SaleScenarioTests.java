@@ -293,6 +293,20 @@ class SaleScenarioTests {
 	}
 
 	@Test
+	void refusalKeepsPreviousSaleAndEndsWithNextSale() {
+		sell(true, 1, 99);
+		SaleView previous = current();
+		given(this.redlock.status()).willReturn(status(up(), down(), down()));
+		for (int i = 0; i < 2; i++) {
+			assertThatExceptionOfType(DemoConflictException.class).isThrownBy(() -> start(true, 1));
+			this.scenario.advance();
+		}
+		assertThat(this.sales.findViews()).hasSize(2).endsWith(previous);
+		start(false, 1);
+		assertThat(this.sales.findViews()).hasSize(2).endsWith(previous);
+	}
+
+	@Test
 	void storedRefusalStaysTrueAfterNodesAreBack() {
 		given(this.redlock.status()).willReturn(status(up(), down(), down()));
 		assertThatExceptionOfType(DemoConflictException.class).isThrownBy(() -> start(true, 1))
