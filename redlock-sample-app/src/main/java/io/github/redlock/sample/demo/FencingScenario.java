@@ -190,10 +190,17 @@ class FencingScenario {
 			this.log.add(Level.ERROR, "The database unexpectedly accepted the stale write from client A");
 		}
 		catch (LockLostException ex) {
-			String text = compareInventories(available) + " Client A receives this error: " + ex.getMessage() + ".";
+			String text = compareInventories(available) + " Client A receives this error: " + firstSentence(ex) + ".";
 			run.update((current) -> current.withStep(STEPS.size() - 1, text, StepState.REJECTED));
 			this.log.add(Level.SUCCESS, "Rejected stale write from client A, token " + lock.fencingToken());
 		}
+	}
+
+	/**
+	 * Return the part of a message that says what happened. The rest advises operators.
+	 */
+	private static String firstSentence(LockLostException ex) {
+		return String.valueOf(ex.getMessage()).split("\\. ", 2)[0];
 	}
 
 	private String compareInventories(int staleAvailable) {

@@ -223,8 +223,10 @@ class DemoPageIT extends AbstractBrowserIT {
 		waitFor(this.page, "document.querySelector('#steps li:last-child').className === 'rejected'");
 		assertThat(this.page.text("#steps li:nth-child(5)")).contains("sets the available seats to 40");
 		assertThat(this.page.text("#steps li:nth-child(6)")).contains("the available seats to 49", "on sale again");
-		assertThat(this.page.text("#steps li:last-child")).contains("contains a higher token", "10 sold, 40 available",
-				"11 sold, 49 available", "60 tickets for 50 seats");
+		assertThat(this.page.text("#steps li:last-child"))
+			.contains("contains a higher token", "10 sold, 40 available", "11 sold, 49 available",
+					"60 tickets for 50 seats")
+			.doesNotContain("key-prefix");
 		assertThat(this.page.evaluate("document.querySelectorAll('#steps li.done').length").asInt()).isEqualTo(6);
 		waitFor(this.page, containsText("#log", "Rejected stale write"));
 		assertThat(shops.first().getBean(ShowRepository.class).find(FencingScenario.SHOW).isConsistent()).isTrue();
