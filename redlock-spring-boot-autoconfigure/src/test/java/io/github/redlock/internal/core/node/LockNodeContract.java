@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -565,12 +566,16 @@ public abstract class LockNodeContract {
 		assertThat(acquire(waiter(4, 1, 0, "r2"))).isInstanceOf(overtaken ? Vote.Granted.class : Vote.Held.class);
 	}
 
-	@Test
-	void largeWaiterLeavesItsQueueIfAnEarlierResourceBecomesBusy() {
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void largeWaiterLeavesItsQueueIfAnEarlierResourceBecomesBusy(boolean hasOtherWaiter) {
 		LockRequest holder = waiter(1, 1, 0, "r20");
 		acquire(holder);
 		acquire(largeWaiter(2, 33));
 		acquire(waiter(3, 1, 0, "r1"));
+		if (hasOtherWaiter) {
+			acquire(waiter(5, 1, 0, "r1"));
+		}
 		release(holder);
 		assertThat(acquire(largeWaiter(2, 33))).isInstanceOf(Vote.Held.class);
 		assertThat(acquire(waiter(4, 1, 0, "r20"))).isInstanceOf(Vote.Granted.class);
