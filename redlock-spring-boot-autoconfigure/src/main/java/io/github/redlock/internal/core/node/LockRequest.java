@@ -108,7 +108,8 @@ public record LockRequest(List<String> resources, String value, Duration ttl, lo
 		return work(this.resources);
 	}
 
-	private static int work(List<String> resources) {
+	/** Return the {@link #work()} of a request for the given resources. */
+	public static int work(List<String> resources) {
 		return resources.size() + ResourceList.of(resources).characters() / CHARACTERS_PER_WORK;
 	}
 

@@ -170,7 +170,7 @@ public final class Backoff {
 	 * Count a retry and return how long to pause before that retry.
 	 * @param nanosUntilFree the time until the current holder's keys expire on a quorum
 	 * of nodes, or zero if unknown
-	 * @param polling the number of this client's waiters that are polling the nodes
+	 * @param polling the {@linkplain QueuePosition#pollingLoad() load} of the waiters
 	 */
 	public long nextPauseNanos(long nanosUntilFree, int polling, long now, RandomGenerator random) {
 		this.retries++;

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
+import io.github.redlock.internal.core.node.LockRequest;
 import io.github.redlock.internal.core.node.Ticket;
 import io.github.redlock.internal.core.options.LockSettings;
 import io.github.redlock.internal.core.quorum.LockValue;
@@ -67,6 +68,12 @@ public final class QueuePosition {
 
 	/** The time from which the caller must poll to keep its entries on the nodes. */
 	private long skipUntil;
+
+	/**
+	 * See {@link #pollingLoad()}. The value is fixed at each attempt, because a longer
+	 * pause would outlast the entry that the attempt has requested.
+	 */
+	private int largeLoad;
 
 	public QueuePosition(WaitQueues queues, WaitQueue.Waiter waiter, List<String> resources, LockSettings settings) {
 		this.queues = queues;
@@ -128,8 +135,21 @@ public final class QueuePosition {
 		}
 		long skip = (this.settings.maxHolders() > 1 && now - backoff.startedAt() >= LONG_WAIT_NANOS) ? SKIP_NANOS : 0;
 		this.skipUntil = now + skip;
-		return this.queues.register(this.ticket, this.waiter,
-				backoff.entryLifetime(this.queues.countPolling()).plusNanos(skip));
+		if (LockRequest.isLarge(this.resources)) {
+			this.largeLoad = this.queues.registerLarge(this.ticket)
+					* (LockRequest.work(this.resources) / LockRequest.MAX_SMALL_WORK);
+		}
+		return this.queues.register(this.ticket, this.waiter, backoff.entryLifetime(pollingLoad()).plusNanos(skip));
+	}
+
+	/**
+	 * Return the number of waiters that share the client's limit on polls per second. If
+	 * the caller's request is large, each large request counts as many small ones.
+	 * Otherwise, the polls of 100 callers with 1,000 resources each would take a whole
+	 * CPU core, and delay the caller whose turn has come.
+	 */
+	public int pollingLoad() {
+		return Math.max(this.queues.countPolling(), this.largeLoad);
 	}
 
 	/**
@@ -193,6 +213,7 @@ public final class QueuePosition {
 	public void dropTicket() {
 		this.queues.unregister(this.ticket);
 		this.ticket = NO_TICKET;
+		this.largeLoad = 0;
 	}
 
 	/** Leave the local queue without the lock. */
