@@ -226,8 +226,7 @@ public final class ReactiveSection {
 		if (!(error instanceof LockNotAcquiredException notAcquired) || this.section.unacquiredClaim() < 0) {
 			if (this.transaction != null || !(error instanceof LockLostException)) {
 				// The caller's transaction can still commit what the method has written,
-				// and
-				// a blocking transaction in the pipeline does not see the lock.
+				// and a blocking transaction in the pipeline does not see the lock.
 				RetryEvidence.forbidRetry(error);
 			}
 			return exit(error);
