@@ -77,7 +77,7 @@ class LargeWaiterTests {
 		waitOnce();
 		startLargeWaiters();
 		this.holding.acquire("small", WAITING);
-		this.waiting.acquireAsync("small", WAITING);
+		assertThat(this.waiting.acquireAsync("small", WAITING)).isNotDone();
 		this.node.log().clear();
 		advance(5000);
 		assertThat(this.node.log()).filteredOn("acquire [small]"::equals).hasSizeGreaterThan(16);
@@ -87,7 +87,7 @@ class LargeWaiterTests {
 	void formerLargeWaitersDoNotDelayPolls() {
 		waitOnce();
 		startLargeWaiters().forEach((waiter) -> waiter.cancel(false));
-		acquireLarge(0);
+		assertThat(acquireLarge(0)).isNotDone();
 		assertThat(countLargePolls()).isGreaterThan(16);
 	}
 
