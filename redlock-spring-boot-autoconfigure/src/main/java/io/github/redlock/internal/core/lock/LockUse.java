@@ -12,8 +12,8 @@ import io.github.redlock.internal.core.options.LockSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the work and the transactions under one lock. The protocol does not depend on
- * it, but an operator needs it for two questions:
+ * Records the holder, the work and the transactions of one lock. {@link Renewal} checks
+ * here whether the holder is gone. An operator needs the rest for two questions:
  * <ul>
  * <li>Does a lock that has ended still block anything? A holder that hangs in its
  * transaction keeps its row of the fencing table, although Redis has no key.</li>
