@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.github.redlock.RedlockStatus;
+import io.github.redlock.RedlockStatus.FailureReason;
 import io.github.redlock.RedlockStatus.NodeStatus;
 import io.github.redlock.event.NodeErrorEvent;
 import io.github.redlock.sample.demo.InstanceView.NodeState;
@@ -59,7 +60,14 @@ class NodeMonitor {
 				LockingPause.ofNode(node).isPresent());
 	}
 
+	/**
+	 * Describe the problem of a node. The library's descriptions of a timeout and of a
+	 * pause include hints for operators, which do not apply to a simulated failure.
+	 */
 	private static @Nullable String describeProblem(NodeStatus node) {
+		if (node.reason().orElse(null) == FailureReason.TIMEOUT) {
+			return "no response in time";
+		}
 		return LockingPause.ofNode(node)
 			.map((pause) -> "may have lost locks in a restart, so it grants no new lock " + pause.remaining())
 			.or(node::error)

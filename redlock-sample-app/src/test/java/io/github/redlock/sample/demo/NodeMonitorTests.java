@@ -54,6 +54,12 @@ class NodeMonitorTests {
 	}
 
 	@Test
+	void describesTimeoutWithoutLibraryHints() {
+		assertThat(view(false, Duration.ofMillis(2), Optional.of(FailureReason.TIMEOUT)).error())
+			.isEqualTo("no response in time");
+	}
+
+	@Test
 	void reportsSlowNodeAsDegraded() {
 		assertThat(view(true, Duration.ofMillis(100)).state()).isEqualTo(NodeState.UP);
 		assertThat(view(true, Duration.ofMillis(101)).state()).isEqualTo(NodeState.DEGRADED);
