@@ -54,6 +54,12 @@ public final class QueuePosition {
 	 */
 	private static final long SKIP_NANOS = Duration.ofSeconds(3).toNanos();
 
+	/**
+	 * Limits the pause of a large waiter to about five seconds, because a lost
+	 * notification or a crash blocks its queue for a multiple of that pause.
+	 */
+	private static final int MAX_LARGE_LOAD = 5000;
+
 	private final WaitQueues queues;
 
 	private final WaitQueue.Waiter waiter;
@@ -136,8 +142,8 @@ public final class QueuePosition {
 		long skip = (this.settings.maxHolders() > 1 && now - backoff.startedAt() >= LONG_WAIT_NANOS) ? SKIP_NANOS : 0;
 		this.skipUntil = now + skip;
 		if (LockRequest.isLarge(this.resources)) {
-			this.largeLoad = this.queues.registerLarge(this.ticket)
-					* (LockRequest.work(this.resources) / LockRequest.MAX_SMALL_WORK);
+			this.largeLoad = Math.min(MAX_LARGE_LOAD, this.queues.registerLarge(this.ticket,
+					LockRequest.work(this.resources) / LockRequest.MAX_SMALL_WORK));
 		}
 		return this.queues.register(this.ticket, this.waiter, backoff.entryLifetime(pollingLoad()).plusNanos(skip));
 	}

@@ -26,6 +26,8 @@ import io.github.redlock.support.FakeLockNode;
 import io.github.redlock.support.TestClients;
 import io.github.redlock.support.VirtualTime;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,6 +35,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 class LargeWaiterTests {
 
 	private static final int WAITERS = 100;
+
+	/** The number of resources that identifies the polls of one waiter. */
+	private static final int WATCHED_SIZE = 999;
 
 	private static final LockOptions WAITING = LockOptions.builder()
 		.waitTime(Duration.ofMinutes(1))
@@ -83,6 +88,17 @@ class LargeWaiterTests {
 		assertThat(this.node.log()).filteredOn("acquire [small]"::equals).hasSizeGreaterThan(16);
 	}
 
+	@ParameterizedTest(name = "alongside {0} callers with {1} resources")
+	@CsvSource({ "100, 33, 15", "300, 1000, 1" })
+	void largeWaiterGoesOnPollingInCrowd(int callers, int resources, int leastPolls) {
+		waitOnce();
+		IntStream.range(0, callers).forEach((caller) -> assertThat(acquireLarge(caller, resources)).isNotDone());
+		assertThat(acquireLarge(0, WATCHED_SIZE)).isNotDone();
+		this.node.watchedPolls = 0;
+		advance(8000);
+		assertThat(this.node.watchedPolls).isGreaterThanOrEqualTo(leastPolls);
+	}
+
 	@Test
 	void formerLargeWaitersDoNotDelayPolls() {
 		waitOnce();
@@ -109,7 +125,11 @@ class LargeWaiterTests {
 	}
 
 	private CompletableFuture<LockHandle> acquireLarge(int caller) {
-		return this.waiting.acquireAsync(IntStream.range(caller, caller + 1000).mapToObj(String::valueOf).toList(),
+		return acquireLarge(caller, 1000);
+	}
+
+	private CompletableFuture<LockHandle> acquireLarge(int caller, int resources) {
+		return this.waiting.acquireAsync(IntStream.range(caller, caller + resources).mapToObj(String::valueOf).toList(),
 				WAITING);
 	}
 
@@ -131,6 +151,8 @@ class LargeWaiterTests {
 
 		private int polls;
 
+		private int watchedPolls;
+
 		private int latePolls;
 
 		private Node() {
@@ -148,6 +170,7 @@ class LargeWaiterTests {
 				Duration now = LargeWaiterTests.this.time.elapsed();
 				Duration deadline = this.deadlines.put(ticket.number(), now.plus(ticket.lifetime()));
 				this.polls++;
+				this.watchedPolls += (request.resources().size() == WATCHED_SIZE) ? 1 : 0;
 				this.latePolls += (deadline != null && now.compareTo(deadline) > 0) ? 1 : 0;
 				// A reply takes time, so a whole burst is sent before its first pause.
 				LargeWaiterTests.this.time.schedule(1000,
