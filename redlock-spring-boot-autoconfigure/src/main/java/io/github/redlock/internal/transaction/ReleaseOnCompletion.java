@@ -73,7 +73,7 @@ final class ReleaseOnCompletion implements TransactionSynchronization {
 			// The wait for an earlier group limits the send queues. That for the last one
 			// could only reveal a loss.
 			if (!scopes.hasNext()) {
-				group.stream().filter(this.coveredByCommit).forEach(LockScope::skipConfirmationIfLast);
+				forAll(group, this::skipUnneededConfirmation);
 			}
 			forAll(group, (scope) -> started.add(scope.startRelease()));
 			forAll(started, this::await);
@@ -105,6 +105,12 @@ final class ReleaseOnCompletion implements TransactionSynchronization {
 			catch (RuntimeException | Error ex) {
 				this.firstFailure = Objects.requireNonNullElse(this.firstFailure, ex);
 			}
+		}
+	}
+
+	private void skipUnneededConfirmation(LockScope scope) {
+		if (this.coveredByCommit.test(scope)) {
+			scope.skipConfirmationIfLast();
 		}
 	}
 
