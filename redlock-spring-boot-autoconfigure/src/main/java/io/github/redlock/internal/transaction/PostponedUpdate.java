@@ -7,11 +7,13 @@ package io.github.redlock.internal.transaction;
 
 import java.sql.Connection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 import io.github.redlock.internal.scope.BoundScopes;
 import io.github.redlock.internal.scope.LockScope;
 import io.github.redlock.internal.transaction.fencing.ManagedDatabase;
+import io.github.redlock.internal.transaction.fencing.TransactionFence;
 import io.github.redlock.internal.transaction.hibernate.BoundSession;
 import org.jspecify.annotations.Nullable;
 
@@ -93,14 +95,25 @@ public final class PostponedUpdate {
 	}
 
 	/** Return the update that waits for the transaction that has just begun, if any. */
-	static @Nullable Runnable take() {
+	static @Nullable PostponedUpdate take() {
 		PostponedUpdate update = CURRENT.isBound() ? CURRENT.get() : null;
 		if (update == null || update.begun) {
 			return null;
 		}
 		update.begun = true;
-		BoundSession session = update.session;
-		return (session != null) ? () -> session.updateOlderThan(update.sequence) : null;
+		return (update.session != null) ? update : null;
+	}
+
+	/**
+	 * Return whether the update must precede the tokens. If XML has named another manager
+	 * than the expected one, the session is not part of the transaction.
+	 */
+	boolean precedesTokensOf(TransactionFence fence) {
+		return fence.hidesStaleSnapshots() && Objects.requireNonNull(this.session).hasTransaction();
+	}
+
+	void run() {
+		Objects.requireNonNull(this.session).updateOlderThan(this.sequence);
 	}
 
 	/** The library's own listener of a manager. */
