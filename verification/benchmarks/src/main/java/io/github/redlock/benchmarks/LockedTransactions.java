@@ -43,6 +43,9 @@ final class LockedTransactions implements AutoCloseable {
 	/** There are about fifty comparisons, so each gets shorter turns. */
 	private static final Duration SLICE = Comparison.SLICE.dividedBy(2);
 
+	/** The JIT compiler needs longer for Hibernate than for a lock. */
+	private static final int WARM_UPS = 3;
+
 	private static final String REDISSON = "Redisson `RLock`";
 
 	private final Nodes nodes = new Nodes(1);
@@ -108,7 +111,8 @@ final class LockedTransactions implements AutoCloseable {
 		Assert.state(query("SELECT COUNT(*) FROM redlock_fence") == query("SELECT COUNT(*) FROM account"),
 				"The fencing table is not used");
 		for (Form form : forms) {
-			compare(form).warmUp(List.of(Report.LIBRARY, REDISSON), MANY, Comparison.WARM_UP.dividedBy(forms.size()));
+			compare(form).warmUp(List.of(Report.LIBRARY, REDISSON), MANY,
+					Comparison.WARM_UP.multipliedBy(WARM_UPS).dividedBy(forms.size()));
 		}
 	}
 
