@@ -43,13 +43,16 @@ final class OlderEntities {
 
 	private final RecentLoads loads;
 
+	private final BatchLoaders loaders;
+
 	private final Map<EntityEntry, Object> entities = new LinkedHashMap<>();
 
 	private final List<EntityComparison> matched = new ArrayList<>();
 
-	OlderEntities(SessionImplementor session, RecentLoads loads) {
+	OlderEntities(SessionImplementor session, RecentLoads loads, BatchLoaders loaders) {
 		this.session = session;
 		this.loads = loads;
+		this.loaders = loaders;
 	}
 
 	/** Add those entities that match a filter and were read before a sequence number. */
@@ -192,7 +195,8 @@ final class OlderEntities {
 				.map((entry) -> new EntityComparison(Objects.requireNonNull(this.entities.get(entry)), entry, values,
 						reader))
 				.toList();
-			reader.prefetch(entries, comparisons.stream().flatMap((each) -> each.collections.stream()).toList());
+			reader.prefetch(entries, comparisons.stream().flatMap((each) -> each.collections.stream()).toList(),
+					this.loaders);
 			for (EntityComparison comparison : comparisons) {
 				String difference = comparison.run(purpose);
 				if (difference != null) {
