@@ -35,6 +35,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -192,8 +193,18 @@ class FencingCostIT {
 			assertAdds(select(h2, postgresql, mysql), () -> inView(() -> {
 				readOnly(() -> entities()
 					.createQuery("FROM costed_cart c " + (collections ? "JOIN FETCH c.lines JOIN FETCH c.tags " : "")
-							+ "WHERE c.id < " + count, Cart.class)
+							+ "WHERE c.id >= 0 AND c.id < " + count, Cart.class)
 					.getResultList());
+				lockedPurchase(0);
+			}));
+		}
+
+		@Test
+		void openInViewWithOneEmptyCollection() {
+			this.admin.execute("INSERT INTO costed_cart VALUES (-1, 0)");
+			assertAdds(select(5, 3, 6), () -> inView(() -> {
+				entities().find(Cart.class, 0);
+				assertThat(entities().find(Cart.class, -1).tags).isEmpty();
 				lockedPurchase(0);
 			}));
 		}

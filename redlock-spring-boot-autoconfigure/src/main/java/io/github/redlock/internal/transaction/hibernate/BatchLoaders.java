@@ -8,8 +8,10 @@ package io.github.redlock.internal.transaction.hibernate;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
+import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.event.internal.DefaultInitializeCollectionEventListener;
 import org.hibernate.loader.ast.internal.CollectionLoaderSingleKey;
 import org.hibernate.loader.ast.internal.SingleIdEntityLoaderStandardImpl;
 import org.hibernate.loader.ast.spi.BatchLoaderFactory;
@@ -25,7 +27,8 @@ import org.hibernate.query.spi.QueryOptions;
  * Keeps the queries with which a {@link RowReader} reads many rows of one persistence
  * unit. Hibernate would generate their SQL for each lock, because it keeps only the
  * queries for the mapped batch size. Each method does nothing if a filter or a custom
- * query applies, and the reader then loads the row as usual. This class is thread-safe.
+ * query applies, and the reader then loads the row as usual. The same holds for a
+ * composite key, whose list of IDs should not be padded. This class is thread-safe.
  */
 final class BatchLoaders {
 
@@ -41,7 +44,9 @@ final class BatchLoaders {
 	 */
 	boolean load(EntityPersister persister, Object id, SessionImplementor session) {
 		LoadQueryInfluencers influencers = session.getLoadQueryInfluencers();
-		if (influencers.hasEnabledFilters() || !(persister instanceof AbstractEntityPersister standard)
+		if (influencers.hasEnabledFilters() || !influencers.effectivelyBatchLoadable(persister)
+				|| persister.getIdentifierMapping().getJdbcTypeCount() > 1
+				|| !(persister instanceof AbstractEntityPersister standard)
 				|| !(standard.getSingleIdLoader() instanceof SingleIdEntityLoaderStandardImpl
 						|| standard.getSingleIdLoader() instanceof EntityBatchLoader)) {
 			return false;
@@ -54,9 +59,11 @@ final class BatchLoaders {
 	}
 
 	/** Load a collection together with the queued ones of its role. */
-	void load(CollectionPersister persister, Object owner, SessionImplementor session) {
+	void load(PersistentCollection<?> lazy, CollectionPersister persister, Object owner, SessionImplementor session) {
 		LoadQueryInfluencers influencers = session.getLoadQueryInfluencers();
-		if (!influencers.hasEnabledFilters() && persister instanceof AbstractCollectionPersister standard
+		if (!influencers.hasEnabledFilters() && influencers.effectivelyBatchLoadable(persister)
+				&& persister.getAttributeMapping().getKeyDescriptor().getJdbcTypeCount() == 1
+				&& persister instanceof AbstractCollectionPersister standard
 				&& (standard.getCollectionLoader() instanceof CollectionLoaderSingleKey
 						|| standard.getCollectionLoader() instanceof CollectionBatchLoader)) {
 			this.collections
@@ -64,6 +71,8 @@ final class BatchLoaders {
 						(key) -> factory(session).createCollectionBatchLoader(key.size, influencers,
 								persister.getAttributeMapping(), session.getFactory()))
 				.load(owner, session);
+			DefaultInitializeCollectionEventListener.handlePotentiallyEmptyCollection(lazy,
+					session.getPersistenceContextInternal(), owner, persister);
 		}
 	}
 
