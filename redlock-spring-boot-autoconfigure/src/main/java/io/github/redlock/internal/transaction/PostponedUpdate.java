@@ -47,6 +47,9 @@ public final class PostponedUpdate {
 
 	private @Nullable BoundSession session;
 
+	/** The database of the manager that was checked. */
+	private @Nullable ManagedDatabase database;
+
 	/** The sequence number of the newest lock that has left its update to this one. */
 	private long sequence;
 
@@ -88,10 +91,9 @@ public final class PostponedUpdate {
 			return false;
 		}
 		List<TransactionExecutionListener> listeners = List.copyOf(configurable.getTransactionExecutionListeners());
-		ManagedDatabase database = (listeners.size() == 1 && listeners.getFirst() instanceof Listener own)
-				? own.database() : null;
+		this.database = (listeners.size() == 1 && listeners.getFirst() instanceof Listener own) ? own.database() : null;
 		Connection connection = session.connectionIfBegunPlainlyBy(manager);
-		return database != null && connection != null && database.allowsQueryAtBegin(connection);
+		return this.database != null && connection != null && this.database.allowsQueryAtBegin(connection);
 	}
 
 	/** Return the update that waits for the transaction that has just begun, if any. */
@@ -106,10 +108,10 @@ public final class PostponedUpdate {
 
 	/**
 	 * Return whether the update must precede the tokens. If XML has named another manager
-	 * than the expected one, the session is not part of the transaction.
+	 * than the expected one, its transaction must not be committed early.
 	 */
 	boolean precedesTokensOf(TransactionFence fence) {
-		return fence.hidesStaleSnapshots() && Objects.requireNonNull(this.session).hasTransaction();
+		return fence.isOnMySql(Objects.requireNonNull(this.database));
 	}
 
 	void run() {
