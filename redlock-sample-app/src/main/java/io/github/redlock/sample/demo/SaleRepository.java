@@ -134,6 +134,13 @@ class SaleRepository {
 	}
 
 	/**
+	 * Give up on the buyers that other instances have not even started.
+	 */
+	void abandonUnclaimedBuyers(Sale sale, String localInstance) {
+		endPendingBuyers(sale, Outcome.ABANDONED, "instance <> ? AND NOT claimed", localInstance);
+	}
+
+	/**
 	 * Count the buyers of an instance as failed if they have not stored an outcome.
 	 */
 	void failPendingBuyers(Sale sale, String instance) {

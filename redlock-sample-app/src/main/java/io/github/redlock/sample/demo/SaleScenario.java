@@ -33,6 +33,12 @@ class SaleScenario {
 	 */
 	private static final Duration OPENING_DELAY = Duration.ofMillis(600);
 
+	/**
+	 * The time after which an instance is not expected to start its buyers anymore,
+	 * although it still sends heartbeats.
+	 */
+	private static final Duration START_LIMIT = Duration.ofMinutes(2);
+
 	private final Redlock redlock;
 
 	private final SaleRepository sales;
@@ -92,7 +98,8 @@ class SaleScenario {
 	 * instance calls this method periodically, from one thread.
 	 * <p>
 	 * A sale has no time limit. An instance waits for its own buyers until their threads
-	 * have ended, and for those of another instance until that instance has stopped.
+	 * have ended, and for those of another instance until that instance has stopped,
+	 * unless it has not started them in time.
 	 */
 	void advance() {
 		String instance = this.instance.id();
@@ -102,6 +109,9 @@ class SaleScenario {
 				this.sales.failPendingBuyers(sale, instance);
 			}
 			this.sales.abandonBuyersOfStoppedInstances(sale, instance);
+			if (Instant.now().isAfter(sale.opensAt().plus(START_LIMIT))) {
+				this.sales.abandonUnclaimedBuyers(sale, instance);
+			}
 			if (this.sales.finishIfComplete(sale)) {
 				this.sales.findViews()
 					.stream()

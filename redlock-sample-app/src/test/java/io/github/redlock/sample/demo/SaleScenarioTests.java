@@ -251,6 +251,19 @@ class SaleScenarioTests {
 		addTicket(sale, 1, 99);
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void waitsLongForRunningInstanceOnlyIfItHasStartedItsBuyers(boolean started) {
+		Sale sale = new Sale("gala-1", true, Instant.now().minusSeconds(600), null, true);
+		this.sales.add(sale, 2, this.repository.findInstances("a"));
+		addTicket(sale, 1, 99);
+		if (started) {
+			this.sales.claimBuyers(sale, "b");
+		}
+		this.scenario.advance();
+		assertThat(current().sale().running()).isEqualTo(started);
+	}
+
 	@Test
 	void instanceWithOverdueHeartbeatStartsSale() {
 		this.repository.deleteInstance("b");
