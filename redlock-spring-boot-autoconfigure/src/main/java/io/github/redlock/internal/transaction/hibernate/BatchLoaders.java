@@ -17,6 +17,8 @@ import org.hibernate.loader.ast.internal.SingleIdEntityLoaderStandardImpl;
 import org.hibernate.loader.ast.spi.BatchLoaderFactory;
 import org.hibernate.loader.ast.spi.CollectionBatchLoader;
 import org.hibernate.loader.ast.spi.EntityBatchLoader;
+import org.hibernate.metamodel.mapping.BasicValuedModelPart;
+import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.persister.collection.AbstractCollectionPersister;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.AbstractEntityPersister;
@@ -27,8 +29,7 @@ import org.hibernate.query.spi.QueryOptions;
  * Keeps the queries with which a {@link RowReader} reads many rows of one persistence
  * unit. Hibernate would generate their SQL for each lock, because it keeps only the
  * queries for the mapped batch size. Each method does nothing if a filter or a custom
- * query applies, and the reader then loads the row as usual. The same holds for a
- * composite key, whose list of IDs should not be padded. This class is thread-safe.
+ * query applies, and the reader then loads the row as usual. This class is thread-safe.
  */
 final class BatchLoaders {
 
@@ -45,7 +46,7 @@ final class BatchLoaders {
 	boolean load(EntityPersister persister, Object id, SessionImplementor session) {
 		LoadQueryInfluencers influencers = session.getLoadQueryInfluencers();
 		if (influencers.hasEnabledFilters() || !influencers.effectivelyBatchLoadable(persister)
-				|| persister.getIdentifierMapping().getJdbcTypeCount() > 1
+				|| !canBePadded(persister.getIdentifierMapping())
 				|| !(persister instanceof AbstractEntityPersister standard)
 				|| !(standard.getSingleIdLoader() instanceof SingleIdEntityLoaderStandardImpl
 						|| standard.getSingleIdLoader() instanceof EntityBatchLoader)) {
@@ -62,7 +63,7 @@ final class BatchLoaders {
 	void load(PersistentCollection<?> lazy, CollectionPersister persister, Object owner, SessionImplementor session) {
 		LoadQueryInfluencers influencers = session.getLoadQueryInfluencers();
 		if (!influencers.hasEnabledFilters() && influencers.effectivelyBatchLoadable(persister)
-				&& persister.getAttributeMapping().getKeyDescriptor().getJdbcTypeCount() == 1
+				&& canBePadded(persister.getAttributeMapping().getKeyDescriptor().getKeyPart())
 				&& persister instanceof AbstractCollectionPersister standard
 				&& (standard.getCollectionLoader() instanceof CollectionLoaderSingleKey
 						|| standard.getCollectionLoader() instanceof CollectionBatchLoader)) {
@@ -74,6 +75,14 @@ final class BatchLoaders {
 			DefaultInitializeCollectionEventListener.handlePotentiallyEmptyCollection(lazy,
 					session.getPersistenceContextInternal(), owner, persister);
 		}
+	}
+
+	/**
+	 * Hibernate fills a batch with {@code null}, which a converter may reject, and which
+	 * can keep MySQL from using the index of a composite key.
+	 */
+	private static boolean canBePadded(ModelPart key) {
+		return key instanceof BasicValuedModelPart column && column.getJdbcMapping().getValueConverter() == null;
 	}
 
 	private static BatchLoaderFactory factory(SessionImplementor session) {
