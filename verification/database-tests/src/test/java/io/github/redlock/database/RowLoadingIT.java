@@ -35,8 +35,8 @@ class RowLoadingIT extends AbstractItemContract implements OnDatabase.H2 {
 	@Override
 	SpringApplicationBuilder application() {
 		return super.application().initializers((GenericApplicationContext context) -> context.registerBean("shelves",
-				PersistenceManagedTypes.class,
-				() -> PersistenceManagedTypes.of(Shelf.class.getName(), Country.class.getName(), Bin.class.getName()),
+				PersistenceManagedTypes.class, () -> PersistenceManagedTypes.of(Item.class.getName(),
+						Shelf.class.getName(), Country.class.getName(), Bin.class.getName()),
 				(bean) -> bean.setPrimary(true)));
 	}
 
@@ -71,6 +71,7 @@ class RowLoadingIT extends AbstractItemContract implements OnDatabase.H2 {
 		this.admin.batchUpdate("CREATE TABLE coded_bin (code VARCHAR(2) PRIMARY KEY, parts INT)",
 				"INSERT INTO coded_bin VALUES ('a', 0), ('b', 0), ('c', 0)");
 		inView(() -> {
+			item();
 			List<Bin> bins = entities().createQuery("FROM coded_bin", Bin.class).getResultList();
 			this.admin.update("UPDATE coded_bin SET parts = 1");
 			stock().locked(() -> assertThat(bins).extracting((bin) -> bin.parts).containsExactly(1, 1, 1));

@@ -81,7 +81,7 @@ final class BatchLoaders {
 	 * Hibernate fills a batch with {@code null}, which a converter may reject, and which
 	 * can keep MySQL from using the index of a composite key.
 	 */
-	private static boolean canBePadded(ModelPart key) {
+	static boolean canBePadded(ModelPart key) {
 		return key instanceof BasicValuedModelPart column && column.getJdbcMapping().getValueConverter() == null;
 	}
 
