@@ -231,7 +231,7 @@ class FencingCostIT {
 		@ParameterizedTest(name = "{0} new resources")
 		@CsvSource(textBlock = """
 				1,   3,   1,   3
-				100, 203, 102, 203
+				100, 203, 102, 302
 				""")
 		void newResourcesInsideTransaction(int count, int h2, int postgresql, int mysql) {
 			assertAdds(select(h2, postgresql, mysql), () -> {

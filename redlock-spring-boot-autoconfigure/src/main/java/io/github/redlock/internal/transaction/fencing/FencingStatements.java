@@ -94,12 +94,6 @@ final class FencingStatements {
 	final String storeIfUnchanged;
 
 	/**
-	 * The upsert for MySQL that stores a token and a given version only in a new row. It
-	 * changes the version of any other, so that the update count tells them apart.
-	 */
-	final String storeIfNew;
-
-	/**
 	 * Identifies the table behind a connection. With a routing data source, two
 	 * connections can lead to different fencing tables.
 	 */
@@ -132,8 +126,6 @@ final class FencingStatements {
 				+ ") ON DUPLICATE KEY UPDATE version = CASE WHEN token > ? THEN token * " + Long.MAX_VALUE + " ELSE "
 				+ stamp.version() + " END, token = GREATEST(token, ?)";
 		this.storeIfUnchanged = storeIfUnchanged(dialect).formatted(table, stamp.version(), IsolationStamp.UNIT);
-		this.storeIfNew = "INSERT INTO " + table + COLUMNS + " VALUES (?, ?, " + stamp.version()
-				+ ") ON DUPLICATE KEY UPDATE version = version + 1";
 		this.location = location(dialect, table, this.qualified);
 		this.check = "UPDATE " + table + " SET token = token, version = version WHERE resource_key = ''";
 		this.delete = "DELETE FROM " + table + " WHERE resource_key = ?";

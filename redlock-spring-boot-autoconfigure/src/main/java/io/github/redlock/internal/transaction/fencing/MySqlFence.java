@@ -148,7 +148,7 @@ final class MySqlFence {
 		List<DefaultLockHandle> outdated = new ArrayList<>(0);
 		locks.forEach((key, lock) -> {
 			Row expected = snapshot.getOrDefault(key, Row.MISSING);
-			Locked locked = this.tokens.storeIfExpected(table, key, lock, expected);
+			Locked locked = this.tokens.storeIfUnchanged(table, key, lock, expected);
 			boolean stale = isUnexpected(locked, expected, lock);
 			if (stale) {
 				outdated.add(lock);

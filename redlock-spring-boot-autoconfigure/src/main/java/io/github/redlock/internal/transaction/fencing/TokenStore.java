@@ -56,17 +56,12 @@ final class TokenStore {
 	 */
 	void store(FencingTable table, String key, DefaultLockHandle lock, @Nullable Row seen) {
 		if (seen != null) {
-			finish(table, key, lock, storeIfExpected(table, key, lock, seen), seen, Fencing.ACCEPTED);
+			finish(table, key, lock, storeIfUnchanged(table, key, lock, seen), seen, Fencing.ACCEPTED);
 		}
 		else if (add(table, key, lock,
 				waitForRow(table, key, lock, (timeout) -> table.store(key, lock.fencingToken(), timeout)), false)) {
 			lock.fenced(Fencing.ACCEPTED);
 		}
-	}
-
-	Locked storeIfExpected(FencingTable table, String key, DefaultLockHandle lock, Row expected) {
-		return waitForRow(table, key, lock,
-				(timeout) -> table.storeIfExpected(key, lock.fencingToken(), expected, timeout));
 	}
 
 	Locked storeIfUnchanged(FencingTable table, String key, DefaultLockHandle lock, Row expected) {
@@ -75,7 +70,7 @@ final class TokenStore {
 	}
 
 	/**
-	 * Like {@link #store}, but for a row that a conditional upsert has locked.
+	 * Like {@link #store}, but for a row that {@link #storeIfUnchanged} has locked.
 	 * @param outcome what to report unless the lock is lost
 	 */
 	void finish(FencingTable table, String key, DefaultLockHandle lock, Locked locked, @Nullable Row seen,
