@@ -198,6 +198,7 @@ class ClusterShardIT {
 			Redlock redlock = context.getBean(Redlock.class);
 			Iterator<String> resources = resourcesOfShard(1, "r").iterator();
 			redlock.acquire(resources.next(), RENEWED).release();
+			this.cluster.awaitReplication();
 			this.cluster.server(1).kill();
 			this.cluster.takeOver();
 			assertThat(redlock.acquire(resources.next(), RENEWED).release()).isTrue();

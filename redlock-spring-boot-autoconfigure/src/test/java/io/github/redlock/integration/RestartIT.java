@@ -513,6 +513,8 @@ class RestartIT {
 				"redlock.nodes[0].cluster.nodes=127.0.0.1:" + cluster.server(0).port()), (redlock) -> {
 					// The hash tag 'b' selects the first shard, and 'a' the second.
 					assertLocksWithoutPause(redlock, "{b}");
+					assertLocksWithoutPause(redlock, "{a}");
+					cluster.awaitReplication();
 					cluster.takeOver();
 					Jedis former = this.opened.add(cluster.server(1).connect());
 					await().until(() -> former.info("replication").contains("master_link_status:up"));

@@ -62,6 +62,19 @@ public final class RedisCluster implements AutoCloseable {
 			await().until(() -> replica.info("replication").contains("master_link_status:up"));
 		}
 		await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> isComplete() && isReplicaKnown());
+		awaitReplication();
+	}
+
+	/**
+	 * Wait until the replica has all writes of its master. Directly after its link is up,
+	 * it can receive nothing for a second, and a failover would then pause locking.
+	 */
+	public void awaitReplication() {
+		try (Jedis master = server(1).connect()) {
+			master.set("{a}replicated", "");
+			master.del("{a}replicated");
+			await().pollDelay(Duration.ZERO).until(() -> master.waitReplicas(1, 100) > 0);
+		}
 	}
 
 	private boolean isReplicaKnown() {
