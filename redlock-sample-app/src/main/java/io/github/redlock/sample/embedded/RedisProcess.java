@@ -130,8 +130,10 @@ public final class RedisProcess {
 		if (Files.isExecutable(SETSID)) {
 			command.addAll(List.of(SETSID.toString(), "sh", "-c", RUN_UNTIL_INPUT_CLOSES));
 		}
+		// The demo kills only processes. With the default of appendfsync, Redis delays
+		// its writes while the disk is syncing, and would lose them.
 		command.addAll(List.of(this.executable.getAbsolutePath(), "--bind", HOST, "--port", String.valueOf(this.port),
-				"--dir", this.directory.toString(), "--save", "", "--appendonly", "yes"));
+				"--dir", this.directory.toString(), "--save", "", "--appendonly", "yes", "--appendfsync", "no"));
 		return command;
 	}
 
