@@ -28,10 +28,12 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * of a method into the transaction of that same method, which saves the update a
  * transaction of its own:
  * <ul>
- * <li>At {@code READ COMMITTED}, the update follows the token. No former holder can
- * commit by then, so it needs no witness.</li>
+ * <li>On H2, the update follows the token. No former holder can commit by then, so it
+ * needs no witness.</li>
  * <li>On MySQL, it would then take the application's snapshot. It therefore precedes the
  * token, together with its witness, and a commit discards that snapshot.</li>
+ * <li>On PostgreSQL, it is {@linkplain ManagedDatabase#allowsQueryAtBegin never
+ * postponed}.</li>
  * </ul>
  * No code of the application may run in between. Advice, such as a security check, would
  * see the old values, and the commit would include the work of a listener. The update is

@@ -182,12 +182,12 @@ class FencingCostIT {
 		/** Each type of entity and each collection role adds one query. */
 		@ParameterizedTest(name = "{0} entities, collections: {1}")
 		@CsvSource(textBlock = """
-				1,   false,  4, 2, 5
-				20,  false,  4, 2, 5
-				200, false,  4, 2, 5
-				1,   true,   7, 5, 8
-				20,  true,   7, 5, 8
-				200, true,   7, 5, 8
+				1,   false,  4, 5, 5
+				20,  false,  4, 5, 5
+				200, false,  4, 5, 5
+				1,   true,   7, 8, 8
+				20,  true,   7, 8, 8
+				200, true,   7, 8, 8
 				""")
 		void openInView(int count, boolean collections, int h2, int postgresql, int mysql) {
 			assertAdds(select(h2, postgresql, mysql), () -> inView(() -> {
@@ -202,7 +202,7 @@ class FencingCostIT {
 		@Test
 		void openInViewWithOneEmptyCollection() {
 			this.admin.execute("INSERT INTO costed_cart VALUES (-1, 0)");
-			assertAdds(select(5, 3, 6), () -> inView(() -> {
+			assertAdds(select(5, 6, 6), () -> inView(() -> {
 				entities().find(Cart.class, 0);
 				assertThat(entities().find(Cart.class, -1).tags).isEmpty();
 				lockedPurchase(0);

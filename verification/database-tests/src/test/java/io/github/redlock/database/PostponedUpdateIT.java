@@ -39,6 +39,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaDialect;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -273,6 +274,26 @@ class PostponedUpdateIT {
 		}
 
 		@Test
+		void firstQueryOfMethodSeesLaterCommit() {
+			withOutdatedItem((_) -> stock().locked(() -> {
+				this.admin.update("UPDATE item SET sold = 5");
+				assertThat(stock().read()).isEqualTo(5);
+			}));
+		}
+
+		@Test
+		void methodCanWaitForExclusiveLockOnTableOfLoadedEntity() {
+			JdbcTemplate other = new JdbcTemplate(this.admin.getDataSource());
+			other.setQueryTimeout(10);
+			withOutdatedItem((_) -> stock().locked(() -> other.execute("TRUNCATE TABLE item")));
+			assertThat(other.queryForList("SELECT id FROM item")).isEmpty();
+		}
+
+	}
+
+	abstract static class PostponingContract extends Contract {
+
+		@Test
 		void updatePrecedesTransactionWithTimeout() {
 			withOutdatedItem((item) -> assertThat(soldAtBegin(item, this.context.getBean(Shop.class)::timed)).isOne());
 			JpaTransactionManager manager = this.context.getBean(JpaTransactionManager.class);
@@ -298,27 +319,9 @@ class PostponedUpdateIT {
 			return seen.get();
 		}
 
-		@Test
-		void firstQueryOfMethodSeesLaterCommit() {
-			withOutdatedItem((_) -> stock().locked(() -> {
-				this.admin.update("UPDATE item SET sold = 5");
-				assertThat(stock().read()).isEqualTo(5);
-			}));
-		}
-
 	}
 
-	abstract static class ReadCommittedContract extends Contract {
-
-		@Test
-		void waitsForFormerHolderAndSeesItsCommit() {
-			assertThat(behindFormerHolder(() -> sellUnderLock(item()))).isNull();
-			assertThat(sold()).isEqualTo(2);
-		}
-
-	}
-
-	abstract static class SnapshotContract extends Contract {
+	abstract static class SnapshotContract extends PostponingContract {
 
 		@Test
 		void rejectsCallIfFormerHolderCommitsAfterUpdate() {
@@ -396,13 +399,25 @@ class PostponedUpdateIT {
 	}
 
 	@Nested
-	class H2 extends ReadCommittedContract implements OnDatabase.H2 {
+	class H2 extends PostponingContract implements OnDatabase.H2 {
+
+		@Test
+		void waitsForFormerHolderAndSeesItsCommit() {
+			assertThat(behindFormerHolder(() -> sellUnderLock(item()))).isNull();
+			assertThat(sold()).isEqualTo(2);
+		}
 
 	}
 
 	@Nested
 	@Tag("long")
-	class PostgreSql extends ReadCommittedContract implements OnDatabase.PostgreSql {
+	class PostgreSql extends Contract implements OnDatabase.PostgreSql {
+
+		@Test
+		void rejectsCallIfFormerHolderCommitsAfterUpdate() {
+			assertThat(behindFormerHolder(() -> sellUnderLock(item()))).isInstanceOf(LockLostException.class);
+			assertThat(sold()).isOne();
+		}
 
 		/**
 		 * Another transaction changes the loaded row, and reads what the method writes.
