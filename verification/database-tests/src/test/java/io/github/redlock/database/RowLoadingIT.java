@@ -20,6 +20,8 @@ import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import org.hibernate.annotations.SQLSelect;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.support.GenericApplicationContext;
@@ -66,15 +68,22 @@ class RowLoadingIT extends AbstractItemContract implements OnDatabase.H2 {
 		});
 	}
 
-	@Test
-	void lockPassesNoNullToConverterOfId() {
-		this.admin.batchUpdate("CREATE TABLE coded_bin (code VARCHAR(2) PRIMARY KEY, parts INT)",
-				"INSERT INTO coded_bin VALUES ('a', 0), ('b', 0), ('c', 0)");
+	/** The larger number leaves a second batch that is not full. */
+	@ParameterizedTest
+	@CsvSource({ "3, false", "3, true", "1002, false", "1002, true" })
+	void lockPassesNoNullToConverterOfId(int count, boolean collections) {
+		this.admin.batchUpdate("DROP TABLE IF EXISTS coded_bin, bin_size",
+				"CREATE TABLE coded_bin (code VARCHAR(4) PRIMARY KEY, parts INT)",
+				"INSERT INTO coded_bin SELECT x, 0 FROM SYSTEM_RANGE(1, " + count + ")",
+				"CREATE TABLE bin_size (bin VARCHAR(4), sizes INT)",
+				"INSERT INTO bin_size SELECT code, 1 FROM coded_bin");
 		inView(() -> {
 			item();
-			List<Bin> bins = entities().createQuery("FROM coded_bin", Bin.class).getResultList();
+			List<Bin> bins = entities()
+				.createQuery("FROM coded_bin b" + (collections ? " JOIN FETCH b.sizes" : ""), Bin.class)
+				.getResultList();
 			this.admin.update("UPDATE coded_bin SET parts = 1");
-			stock().locked(() -> assertThat(bins).extracting((bin) -> bin.parts).containsExactly(1, 1, 1));
+			stock().locked(() -> assertThat(bins).hasSize(count).extracting((bin) -> bin.parts).containsOnly(1));
 		});
 	}
 
@@ -95,6 +104,10 @@ class RowLoadingIT extends AbstractItemContract implements OnDatabase.H2 {
 		BinId id;
 
 		int parts;
+
+		@ElementCollection
+		@CollectionTable(name = "bin_size", joinColumns = @JoinColumn(name = "bin"))
+		List<Integer> sizes;
 
 	}
 
