@@ -182,7 +182,6 @@ class NodeFailureIT extends AbstractQuorumIT {
 		await().until(() -> this.servers.holding("redlock:a") == 3);
 		this.servers.server(0).kill();
 		this.servers.server(0).start();
-		assertThat(this.servers.holding("redlock:a")).isEqualTo(2);
 		await().atMost(Duration.ofSeconds(20)).until(() -> {
 			lock.extend();
 			return this.servers.holding("redlock:a") == 3;

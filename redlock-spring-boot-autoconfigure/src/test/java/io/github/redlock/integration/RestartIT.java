@@ -479,6 +479,8 @@ class RestartIT {
 		TcpProxy address = this.opened.add(new TcpProxy(master.port()));
 		// A replica that is this young would otherwise be awaited as missing for 5s.
 		run(listing(address.port()).withPropertyValues("redlock.wait-for-replicas=0"), (redlock) -> {
+			Jedis copy = this.opened.add(replica.server().connect());
+			await().until(() -> copy.exists(MARKER));
 			replica.promote();
 			address.setTarget(replica.server().port());
 			master.kill();

@@ -301,6 +301,7 @@ class DemoPageIT extends AbstractBrowserIT {
 		restartWithoutData(server(1));
 		waitFor(this.page, containsText("#quorum.bad", "Locking is paused"));
 		assertThat(this.page.text("#quorum")).matches("Locking is paused for another \\d+ s");
+		waitFor(this.page, containsText(node(0) + " .error", "no new lock"));
 		assertThat(this.page.text(node(0) + " .error")).containsPattern("no new lock for another \\d+ s")
 			.doesNotContain("appendonly");
 		String refusal = "did not start: locking was paused for another \\d+ s";

@@ -63,8 +63,8 @@ import static org.mockito.Mockito.mock;
 
 /**
  * Tests the update of a view's entities by a method with both annotations, which happens
- * inside its transaction unless the application could notice that. {@link FencingCostIT}
- * shows the statements that this saves.
+ * inside its transaction unless the application could notice that, as on PostgreSQL.
+ * {@link FencingCostIT} shows the statements that this saves.
  */
 class PostponedUpdateIT {
 
