@@ -180,8 +180,11 @@ class NodeFailureIT extends AbstractQuorumIT {
 		DefaultRedlock redlock = client();
 		LockHandle lock = redlock.acquire("a", TTL);
 		await().until(() -> this.servers.holding("redlock:a") == 3);
-		this.servers.server(0).kill();
-		this.servers.server(0).start();
+		// Keep the client out at first, because it repairs the key when it reconnects.
+		this.servers.server(0).restartWithDefaultUser("off");
+		assertThat(this.servers.holding("redlock:a")).isEqualTo(2);
+		this.servers.server(0).permit(RedisServer.documentedAclRules("locker").toArray(String[]::new));
+		this.servers.server(0).permit("on", "nopass");
 		await().atMost(Duration.ofSeconds(20)).until(() -> {
 			lock.extend();
 			return this.servers.holding("redlock:a") == 3;
